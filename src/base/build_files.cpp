@@ -98,8 +98,9 @@ std::string hash_of_variable(const std::string& name) {
   return value != nullptr ? hash_of_text(value) : kHashOfAbsent;
 }
 
-/// A file gets a relative name if it shares an ancestor with the working directory, other than the home
-/// directory or a top-level one such as /tmp. The file then probably moves with the checkout.
+/// A file gets a relative name if it shares an ancestor directory with the working directory, because it then
+/// probably moves with the checkout. The home directory and top-level directories such as /tmp do not count
+/// as such ancestors.
 std::string name_in_build(const std::filesystem::path& file) {
   namespace fs = std::filesystem;
   std::error_code error;

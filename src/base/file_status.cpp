@@ -7,8 +7,8 @@
 
 namespace hearsay {
 
-/// Skips holes, and also blocks of zeros, because even a read through `mmap` may turn a hole into such a
-/// block.
+/// The hash skips the holes of a sparse file. It also skips blocks of zeros, because even a read through
+/// `mmap` may turn a hole into such a block, and that must not change the hash.
 Fingerprint fingerprint_of(const std::filesystem::path& path) {
   constexpr off_t kBlock = 16 << 10;
   using Block = std::array<char, kBlock>;

@@ -15,7 +15,7 @@ using NodeId = std::uint32_t;
 /// sender of messages.
 inline constexpr NodeId kInitiator = std::numeric_limits<NodeId>::max();
 
-/// The maximum size of a cluster. Packed arrival records and logs have 28 bits for a node id.
+/// The maximum size of a cluster. The batch simulator (sim/batch) packs a node id into 28 bits.
 inline constexpr NodeId kMaxNodes = NodeId{1} << 28;
 
 /// A version number as users see it, from 1 to 2^63-1.
@@ -45,8 +45,8 @@ inline constexpr VersionIndex kMaxVersions = 1'000'000;
 /// node from 1.
 using Round = std::uint32_t;
 
-/// The number of times that a node was wiped. It is part of the identity of the node's messages, so a wiped
-/// node gets new random draws.
+/// The number of times that a node was wiped, that is, restarted without its data. It is one of the inputs of
+/// the random draws for the node's messages, so a wiped node does not repeat its earlier draws.
 using Incarnation = std::uint32_t;
 
 }  // namespace hearsay

@@ -1,7 +1,8 @@
 #pragma once
 
-// The environment variables that nodes, requests and checkers inherit from Hearsay. All others are withheld,
-// because they may hold the secrets of a CI job, and would make a run depend on the user's shell.
+// The environment variables that nodes, requests and the user's checker commands inherit from Hearsay. All
+// others are withheld, because they may hold the secrets of a CI job, and would make a run depend on the
+// user's shell.
 
 #include <array>
 #include <string>

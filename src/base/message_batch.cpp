@@ -9,11 +9,14 @@
 namespace hearsay {
 namespace {
 
-constexpr std::uint32_t kWords = 4;  // Words per random block. Each message of a sender takes one.
+// The number of words in a `RandomBlock`. Each message uses one, so one block serves four messages of a
+// sender.
+constexpr std::uint32_t kWords = 4;
 
 }  // namespace
 
-/// Resets the scalar fields, and grows the columns to `size` rows. Does not clear the columns.
+/// Resets the scalar fields, and grows the per-message arrays to `size` elements. Does not clear those
+/// arrays.
 void MessageBatch::start(ContentId what, Version version, Round round, std::size_t senders,
                          std::size_t size) {
   set_content(what, version);

@@ -43,8 +43,9 @@ struct Traffic {
   NodeId opener = kInitiator;
 };
 
-/// Messages with the same content that one or more nodes send in the same round, one row for each message.
-/// The rows are in order of time, unless several nodes send several messages each.
+/// Messages with the same content that one or more nodes send in the same gossip round. Each array has one
+/// element per message. The messages are in order of their send times, unless several nodes send several
+/// messages each.
 class MessageBatch {
  public:
   /// Resets the batch to `fanout` messages from one node. They have no receiver yet, and are neither delayed
@@ -73,9 +74,9 @@ class MessageBatch {
   /// the key of the batch's random draws.
   void set_cause(std::uint32_t name) { cause_ = name; }
 
-  /// Fills this batch with duplicates of those messages in `of` that have a 1 in `mask`. `number` identifies
-  /// the duplicate, and must not be 0. Duplicates keep the delay and the marks of their originals, except
-  /// `kHeldBack`.
+  /// Fills this batch with duplicates of those messages in `of` that have a 1 in `mask`. `number`
+  /// distinguishes these duplicates from the originals and from other duplicates, and must not be 0.
+  /// Duplicates keep the delay and the `MessageMarks` of their originals, except `kHeldBack`.
   void copy(const MessageBatch& of, std::span<const std::uint8_t> mask, std::uint32_t number);
 
   /// Sets the number that identifies these messages as duplicates, or 0 for originals.
@@ -89,7 +90,8 @@ class MessageBatch {
   }
 
   std::size_t size() const { return size_; }
-  ContentId content() const { return content_; }  ///< See `engine::PayloadTable`.
+  /// The index of the version, or the handle of a payload in `engine::PayloadTable`.
+  ContentId content() const { return content_; }
   Version version() const { return version_; }
   Round round() const { return round_; }
   std::uint32_t copy() const { return copy_; }  ///< 0 for originals.
@@ -109,7 +111,7 @@ class MessageBatch {
     return index_.empty() ? static_cast<std::uint32_t>(i / senders_) : index_[i];
   }
 
-  /// Whether any message may have marks.
+  /// Whether any message may have a `MessageMarks` flag set.
   bool has_marks() const { return marked_; }
   MessageMarks marks(std::size_t i) const { return marked_ ? marks_[i] : MessageMarks{0}; }
   void mark(std::size_t i, MessageMarks marks);

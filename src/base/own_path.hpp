@@ -5,8 +5,9 @@
 
 namespace hearsay {
 
-/// Returns the path with which to start Hearsay again, or an empty path if it is unknown. In the release
-/// archive, /proc/self/exe is the bundled loader, so the result is bin/hearsay instead.
+/// Returns the path with which to start Hearsay again, or an empty path if it is unknown. This is normally
+/// the target of /proc/self/exe. The release archive starts Hearsay through its own dynamic loader, to which
+/// /proc/self/exe then points. In that case, the result is the archive's bin/hearsay.
 inline std::filesystem::path hearsay_executable() {
   std::error_code error;
   const std::filesystem::path running = std::filesystem::read_symlink("/proc/self/exe", error);

@@ -94,7 +94,14 @@ struct Declaration {
   std::string_view name;
   std::string_view summary;
   std::vector<Parameter> parameters;
-  std::string_view worlds;  ///< The worlds that support it, such as "sim, live".
+  /// The kinds of nodes with which it works. "sim" and "live" are built-in nodes, simulated or on real
+  /// sockets. A protocol has "sim, live". A fault has one of these values, which `check_world` in
+  /// faults/kinds.cpp enforces:
+  ///  - "sim, live": only built-in nodes.
+  ///  - "sim, live, programs": also the user's programs. A qualifier such as " in virtual time" may follow.
+  ///  - "programs": only the user's programs, including servers.
+  ///  - "servers": only programs that use sockets.
+  std::string_view worlds;
 };
 
 /// A configuration of a built-in protocol that imitates a well-known program. `like` in [gossip] selects one.

@@ -47,7 +47,8 @@ struct Stacks {
   std::vector<ThreadStack> threads = {};  ///< Empty if the program's own runtime printed `lines`.
 };
 
-/// The output of one process in its last second, captured before a wrapper script could alter it.
+/// What one process wrote in its last second. It is captured as the process wrote it, before a wrapper script
+/// that reads the output could alter it.
 struct LastOutput {
   /// The lines of each thread. The thread that wrote last comes last.
   std::vector<std::vector<std::string>> threads = {};
@@ -67,7 +68,9 @@ struct ProcessExit {
     status,
     signal,
     hang,
-    breach,  ///< Hearsay killed the process because its output violated the protocol.
+    /// Hearsay killed the process because it misused its standard output, such as by closing it or by writing
+    /// too long a line.
+    breach,
   };
 
   Cause by;

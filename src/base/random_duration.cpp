@@ -15,8 +15,9 @@ namespace {
 using Table = RandomDuration::Table;
 using Ends = std::array<double, std::tuple_size_v<Table>>;
 
-// Of the 52 mantissa bits of a double, the top `kCellBits` select the cell, and the next `kPlaceBits` give
-// the position within the cell.
+// The table holds the quantiles at the boundaries of small intervals of probability, called cells.
+// `interpolated` finds a cell from the bits of a double. Of its 52 mantissa bits, the top `kCellBits` select
+// the cell, and the next `kPlaceBits` give the position within the cell.
 constexpr unsigned kPlaceBits = 21;
 constexpr unsigned kCellShift = 52 - RandomDuration::kCellBits;
 constexpr unsigned kPlaceShift = kCellShift - kPlaceBits;
@@ -93,8 +94,8 @@ std::shared_ptr<const Table> make_table(const DurationModel& model) {
 }
 
 /// Returns the quantile for a random word, before clamping. `2 * tail + 1` is 2^33 times the word's tail
-/// probability. A double holds this number exactly: its exponent selects the octave, and its mantissa gives
-/// the cell and the position within the cell.
+/// probability. A double holds this number exactly. Its exponent selects the part of the table for that power
+/// of two, and its mantissa gives the cell in that part and the position within the cell.
 std::int64_t interpolated(const std::int64_t* table, std::uint32_t drawn) {
   const std::uint32_t upper = drawn >> 31;
   const std::uint32_t tail = drawn ^ (0 - upper);

@@ -65,10 +65,11 @@ class RandomDuration {
   /// Returns the duration for one random word.
   Duration of(std::uint32_t drawn) const;
 
-  /// The layout of the table, which holds the quantiles at the boundaries of its cells. The lower half of the
-  /// distribution comes first, then the upper half. In each half, the tail probability is divided into 32
-  /// octaves, the rarest first, with 2^`kCellBits` cells each. 15 of 16 draws read only an eighth of the
-  /// table (4 KiB), which keeps it in the cache.
+  /// The layout of the table. It divides the probabilities into intervals, called cells, and holds the
+  /// quantile at each cell boundary. The lower half of the distribution comes first, then the upper half. In
+  /// each half, the tail probability is divided into 32 octaves (ranges over which it doubles), the rarest
+  /// first, with 2^`kCellBits` cells each. 15 of 16 draws read only an eighth of the table (4 KiB), which
+  /// keeps that part in the cache.
   static constexpr unsigned kCellBits = 6;
   static constexpr std::size_t kEndsOfHalf = (std::size_t{32} << kCellBits) + 1;
   using Table = std::array<std::int64_t, 2 * kEndsOfHalf>;

@@ -18,7 +18,8 @@ struct Schedule {
 
   std::vector<Write> writes = {};  ///< The writes, in the order of their versions.
   std::vector<Tick> rounds = {};   ///< The start time of each round after the first.
-  /// Whether the writes had no jitter, because a fault may have been timed to hit a particular write.
+  /// Whether the writes were made exactly at their nominal times, without a random offset. That is the case
+  /// if a fault may have been timed to hit a particular write.
   bool is_aimed = false;
 };
 

@@ -38,8 +38,9 @@ unsigned char byte_at(std::string_view text, std::size_t at) {
   return at < text.size() ? static_cast<unsigned char>(text[at]) : 0;
 }
 
-/// Returns the Base64 digits that depend only on `secret`, if `offset` other bytes precede it in the encoded
-/// data. `last_digits` are the last two digits of the alphabet.
+/// Returns the part of a Base64 text that reveals `secret`, if `offset` other bytes precede the secret in the
+/// encoded data. Digits at the edges, which also depend on the neighboring bytes, are omitted. `last_digits`
+/// are the last two digits of the alphabet: "+/", or "-_" for URLs.
 std::string base64_at_offset(std::string_view secret, std::size_t offset, std::string_view last_digits) {
   const std::string digits =
       std::string("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789").append(last_digits);
@@ -197,7 +198,8 @@ struct SecretMask::Index {
     std::size_t offset;
   };
 
-  // The value says whether a short encoding matches only as a whole word.
+  // Each form in which a secret may appear. The mapped value says whether that form, if it is short, matches
+  // only as a whole word.
   std::map<std::string, bool, std::less<>> encodings;
   std::unique_ptr<const RE2> heads;
   // For each character, the pattern of its escapes.
@@ -206,7 +208,8 @@ struct SecretMask::Index {
   std::unordered_multimap<std::string_view, Tail> tails;
 
   explicit Index(const std::set<std::string>& secrets) {
-    // A longer secret is a file, whose lines are indexed separately.
+    // Encodings longer than this get no entries in `tails`. Such a secret is a file, whose lines are indexed
+    // separately.
     constexpr std::size_t kMaxTails = 4'096;
     for (const std::string& secret : secrets) {
       for (const std::string_view last_digits : {"+/", "-_"})
@@ -263,7 +266,8 @@ struct SecretMask::Index {
   /// Adds the span of each secret, or truncated secret, that starts at `begin`.
   void add_heads(std::string_view text, std::size_t begin, Scope scope,
                  std::vector<SecretSpan>& spans) const {
-    // An escape starts with punctuation, so leading letters and digits narrow the range of candidates.
+    // Only encodings that start with the leading letters and digits of the text can match, because an escape
+    // starts with punctuation.
     std::size_t plain = 0;
     while (plain < kMinSecret && std::isalnum(byte_at(text, begin + plain)) != 0) ++plain;
     const std::string_view prefix = text.substr(begin, plain);
