@@ -14,8 +14,9 @@ std::string program_of(pid_t process) {
   return std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process), error);
 }
 
-/// A statically linked sanitizer may leave no symbol, but it initializes itself from .preinit_array. So a
-/// program with that section does not count as plain C.
+/// Recognizes a sanitizer or a race detector by Go's build information or by its dynamic symbols. A
+/// statically linked sanitizer may leave no symbol, but it initializes itself from .preinit_array. So a
+/// program with that section is never reported as `plain_c`, that is, as C without a sanitizer.
 SanitizerBuild build_of(pid_t process) {
   const ElfFile file(process);
   const auto has_any = [&file](std::string_view section, std::initializer_list<std::string_view> words) {

@@ -21,8 +21,10 @@ namespace hearsay::host {
 
 namespace {
 
-/// Marks the interrupted system call of `thread` for restart, if it is a call that the filter may trap. A
-/// blocking `wait4` or `waitid` is left alone, since it may fail with EINTR on Linux, too.
+/// If a signal has interrupted a system call of `thread` that Hearsay's seccomp filter may intercept, makes
+/// the kernel restart that call after the signal handler. Otherwise the interception could make the call fail
+/// with an EINTR that the program never gets without Hearsay. A blocking `wait4` or `waitid` is left alone,
+/// since a signal interrupts those without Hearsay, too.
 void restart_if_trapped(pid_t thread) {
   constexpr long kRestartIfHandlerAllows = -512;  // ERESTARTSYS
   constexpr long kRestartAlways = -513;           // ERESTARTNOINTR
@@ -47,8 +49,8 @@ void resume_tracee(pid_t thread, int status) {
 }
 
 /// Lets the parent of an ended tracee see its exit, which the kernel allows only after the tracer has waited
-/// for it. If the parent is Hearsay, that wait also reaps the tracee. So `RealTimeCalls` first gets up to 100
-/// ms to read the exit status.
+/// for it. If the parent is Hearsay, that wait also reaps the tracee, and destroys its exit status. So this
+/// first gives the thread of `RealTimeCalls`, which records crashes, up to 100 ms to read that status.
 void release_tracee(pid_t thread) {
   constexpr int kMaxPauses = 100;
   for (int pauses = 0; pauses < kMaxPauses; ++pauses, usleep(1'000))

@@ -7,7 +7,8 @@
 
 namespace hearsay::host {
 
-/// The vDSO is the same in all processes, so the offsets of its functions are looked up in Hearsay's own.
+/// Finds the functions to patch in the symbol table of Hearsay's own vDSO. The vDSO is the same in all
+/// processes, so their offsets also apply to a node's process.
 std::vector<VdsoPatch> clock_code(std::uint64_t address, std::int64_t date_of_boot, std::int64_t to_read) {
   std::vector<VdsoPatch> all;
   // The kernel gives the address as a number. NOLINTNEXTLINE(performance-no-int-to-ptr)

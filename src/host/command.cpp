@@ -67,8 +67,9 @@ std::string script_of(const std::string& line) {
   return (is_first && words[0].text.find_first_of("= ") != std::string::npos ? "exec " : "exec env ") + line;
 }
 
-/// Returns one launch for each directory in PATH, to be tried in turn. Hearsay cannot search PATH itself,
-/// since it does not see the image's files as the program will.
+/// Returns the ways to start `command` in a container image, to be tried in turn: directly from each
+/// directory in PATH, and then through `shell` if the command is a shell line. Hearsay cannot search PATH
+/// itself, since it does not see the image's files as the program will.
 std::vector<Launch> launches_in_image(const Command& command, Launch shell) {
   shell.arguments.back() = command.line;
   const std::optional<std::vector<std::string>> words =
@@ -108,7 +109,8 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
     set_variable(shell.environment,
                  "PWD=" + std::filesystem::weakly_canonical(command.directory, error).string());
   for (const std::string& assignment : command.environment) set_variable(shell.environment, assignment);
-  // LeakSanitizer attaches to each thread, and would wait forever for one that is in a trapped call.
+  // Disables the leak check. LeakSanitizer attaches to each thread with ptrace, and would wait forever for
+  // one that Hearsay holds in an intercepted system call.
   add_options(shell.environment, "LSAN_OPTIONS", "", ":detect_leaks=0");
   add_options(shell.environment, "UBSAN_OPTIONS", "print_stacktrace=1:", "");
   keep_reports_in_log(shell.environment);

@@ -19,8 +19,8 @@ struct Command {
   std::string directory = {};                 ///< The working directory. If empty, Hearsay's own.
   std::vector<std::string> environment = {};  ///< NAME=value entries. A later one wins.
 
-  /// Whether to point `kAssertionsVariable` at the node's assertion file. An entry in `environment` overrides
-  /// it.
+  /// Whether to set the environment variable `kAssertionsVariable` to the file from which Hearsay reads the
+  /// node's assertions. An entry in `environment` overrides it.
   bool has_assertions = false;
   bool has_temporary_directory = false;  ///< Whether to point TMPDIR at the node's temporary directory.
 

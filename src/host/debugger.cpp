@@ -52,8 +52,8 @@ bool Supervisor::serve_debugger(int milliseconds) {
   return true;
 }
 
-/// Blocks while the debugger keeps threads stopped. No trapped call may be completed while another is set
-/// aside.
+/// Blocks while the debugger keeps threads stopped. The supervisor must not complete any thread's trapped
+/// call until all calls that were set aside have been repeated.
 void Supervisor::await_debugger() {
   while (machine_.has_debugger && serve_debugger(kCallTimeoutMs)) continue;
 }

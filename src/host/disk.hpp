@@ -1,7 +1,7 @@
 #pragma once
 
-// The disk of one simulated machine. It survives a kill, a wipe empties it, and a power failure discards
-// whatever was not synced.
+// The disk of one simulated machine. Its files survive when the node is killed, unless the fault also wipes
+// the disk, which empties it. A power failure discards whatever was not synced.
 
 #include <cstdint>
 #include <filesystem>
@@ -39,8 +39,8 @@ class Disk {
 
   // ---- Starting and stopping the machine.
 
-  /// The namespaces that the node's programs enter. If null, only the checks in fence.hpp protect the user's
-  /// files.
+  /// The namespaces that the node's programs enter. If null, the user's files are protected only by
+  /// `check_change` in fence.hpp, which inspects each system call that changes a path.
   const Isolation* isolation() const { return isolation_.get(); }
   void isolate(std::unique_ptr<const Isolation> isolation);
 
@@ -63,11 +63,14 @@ class Disk {
   bool is_touched(Area area) const { return touched_.contains(area); }
   void touch(Area area) { touched_.insert(area); }
 
-  /// The file accesses that matter for a verdict. The names are base names, without a directory.
+  /// The file accesses from which the harness works out whether the node's data could survive a wipe or a
+  /// power failure. `synced_names` and `read_names` hold the base names, without a directory, of files that
+  /// were synced or opened for reading.
   struct Uses {
     std::set<std::string> synced_names;
     std::set<std::string> read_names;
-    std::set<Path> changed_shared;  ///< The changed paths in `Area::shared`.
+    /// The changed paths among the real files that all nodes share (`Area::shared`).
+    std::set<Path> changed_shared;
   };
   Uses uses;
 

@@ -34,9 +34,10 @@ std::uint64_t start_of_environment(const Process& process) {
 
 bool runs_dotnet(pid_t process) { return read_once<bool, is_of_dotnet>(process); }
 
-/// The `envp` array grows by two pointers, which overwrite the first entry of the auxiliary vector. That
-/// entry is moved over AT_FLAGS, which is always 0. The new strings overwrite the section headers of the
-/// vDSO, which no program reads.
+/// Appends two variables to the environment, in place in the process's memory. The `envp` array grows by two
+/// pointers, which overwrite the first entry of the auxiliary vector that follows it. That entry is moved
+/// over AT_FLAGS, which is always 0. The new strings overwrite the section headers of the vDSO, which no
+/// program reads.
 void prepare_dotnet(Process& process, std::uint64_t vdso) {
   using namespace std::string_view_literals;
   constexpr std::string_view kVariables =

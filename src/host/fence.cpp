@@ -19,7 +19,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns the real file or directory, at or above `seen`, that the overlay would have to copy up but cannot.
+/// An overlay copies a real file and its parent directories to the node's own disk before the first change.
+/// Returns the real file or directory, at or above the path `seen`, that it would have to copy but cannot.
 /// Returns nothing if there is none.
 std::optional<fs::path> obstacle_in_layer(const NodeDirectory& directory, fs::path seen) {
   for (; !is_taken(directory.place_on_disk(seen).value()); seen = seen.parent_path())
@@ -27,8 +28,9 @@ std::optional<fs::path> obstacle_in_layer(const NodeDirectory& directory, fs::pa
   return {};
 }
 
-/// Predicts the result of the call on the real machine. Returns 0 if the call would change nothing, an errno
-/// if it would fail, and nothing if it would make the change.
+/// Predicts what a system call that applies `change` to the real file `seen` would do, without making it.
+/// Returns 0 if the call would change nothing, an errno if it would fail, and nothing if it would make the
+/// change.
 std::optional<int> result_without_change(const fs::path& seen, Change change) {
   struct stat is = {};
   const bool exists = lstat(seen.c_str(), &is) == 0;

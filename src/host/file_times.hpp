@@ -30,8 +30,8 @@ class FileTimes {
   explicit FileTimes(Nanos date);
 
   /// Returns the timestamps to report for a file that no node has changed. The nodes' clocks usually show an
-  /// earlier date than the real one, so real timestamps could lie in their future. Those are compressed into
-  /// the hour before the run, which preserves their order.
+  /// earlier date than the real one, so real timestamps could lie in their future. Such timestamps are mapped
+  /// into the hour before the nodes' start date, in a way that preserves their order.
   Times before_run(const struct statx& file) const;
 
   /// Whether the file may have changed since the start of the run.

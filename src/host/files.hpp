@@ -52,8 +52,10 @@ struct EpollFile {
     std::uint32_t events;
     std::uint64_t data;
     bool is_new = true;
-    bool is_spent = false;      ///< Whether EPOLLONESHOT has disabled the watch.
-    std::uint64_t seen_in = 0;  ///< The socket's `Socket::Edges` counters when it was last reported.
+    bool is_spent = false;  ///< Whether EPOLLONESHOT has disabled the watch.
+    /// The socket's counts of becoming readable and writable (`net::Socket::Edges`) when epoll last reported
+    /// it. EPOLLET reports it again only if they have grown.
+    std::uint64_t seen_in = 0;
     std::uint64_t seen_out = 0;
   };
 
@@ -88,7 +90,8 @@ struct VirtualSocket {
   std::shared_ptr<net::Socket> socket;  ///< Never null.
   Options options = {};                 ///< The options that the program has set, by level and name.
   pid_t owner = 0;                      ///< The receiver of SIGIO, if O_ASYNC is set.
-  /// The socket's count of input events (`Edges::in`) at the last check for SIGIO.
+  /// How often the socket had become readable (`net::Socket::Edges::in`) when the host last checked whether
+  /// to send SIGIO.
   std::uint64_t signalled = 0;
 };
 
@@ -103,8 +106,11 @@ struct File {
   bool is_reopened = false;  ///< Whether `ours` was opened separately, and so has its own flags.
 
   // The next two fields apply to any file that has a path, including a named pipe.
-  bool predates_copy = false;  ///< Whether it was open when the overlay copied it to the upper layer.
-  /// Descriptor of the file's new location after an emulated rename.
+  /// Whether the file was already open when the node's overlay made a private copy of it. The descriptor then
+  /// still refers to the original.
+  bool predates_copy = false;
+  /// If Hearsay has emulated a rename of the file (see mover.hpp), a descriptor of its new location.
+  /// Otherwise null.
   std::shared_ptr<const Descriptor> moved = {};
 
   /// Whether the file is of one of the given `Kinds`.

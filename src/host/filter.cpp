@@ -95,8 +95,9 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
   return code;
 }
 
-/// Reduces `calls` to those that real time needs, since each trap slows the program down. `set_robust_list`
-/// is kept because a new process calls it first, and so makes itself known.
+/// Removes from `calls` those that need no trap when a program runs in real time, since each trap slows the
+/// program down. `set_robust_list` is kept because it is a new process's first call, from which Hearsay
+/// learns that the process exists.
 void keep_calls_of_real_time(std::vector<TrappedCall>& calls, SeccompFilter::Traps traps) {
   std::erase_if(calls, [&](const TrappedCall& call) {
     return !may_be_trapped_in_real_time(call.number) ||
@@ -112,7 +113,8 @@ void keep_calls_of_real_time(std::vector<TrappedCall>& calls, SeccompFilter::Tra
 
 /// Builds the BPF program that the kernel runs at each system call to decide whether to trap it.
 Instructions make_filter(SeccompFilter::Traps traps) {
-  // A 32-bit program bypasses the filter, and would reach the real network.
+  // The filter knows only the native system call numbers, so it cannot trap the calls of a 32-bit program. On
+  // a virtual network such a program is killed, since it would reach the real network.
   const sock_filter of_32_bits = traps.network ? kKill : kAllow;
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) { return call.is_of_containers && !traps.users; });
@@ -180,7 +182,8 @@ bool may_be_trapped_in_real_time(int number) {
          std::ranges::contains(kSignalCalls, number) || std::ranges::contains(kOthers, number);
 }
 
-/// The test affects no other thread, since `personality` applies only to the calling one.
+/// Finds out by turning randomization off and on again. That affects no other thread, since `personality`
+/// applies only to the calling one.
 bool can_disable_address_randomization() {
   const int before = personality(ADDR_NO_RANDOMIZE);
   if (before != -1) personality(static_cast<unsigned long>(before));

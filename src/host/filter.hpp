@@ -12,8 +12,9 @@
 
 namespace hearsay::host {
 
-/// A magic sixth argument, with which the launch code's own system calls bypass the filter. Nobody could
-/// respond to them, since the launching thread of Hearsay is suspended until the program has started.
+/// A magic value for the sixth argument of a system call, which exempts the call from the filter. The code in
+/// launch.cpp uses it between installing the filter and executing the program. Nobody could respond to a
+/// trapped call at that point, since Hearsay's launching thread is suspended until the program has started.
 inline constexpr std::uint32_t kLaunchMark = 0x48656172;
 
 /// Whether a filter with `Traps::real_time` may trap the system call with this number.
@@ -30,7 +31,8 @@ class SeccompFilter {
     bool output = false;   ///< Trap writes to standard output and error.
     bool network = false;  ///< Trap the calls of the virtual network, which include all writes.
     bool users = false;    ///< Trap the calls on user and group ids, for a program in a container image.
-    /// Trap only what real_time_calls.hpp needs, which excludes most blocking calls.
+    /// The program runs in real time: trap only the few calls that `RealTimeCalls` handles, which excludes
+    /// most blocking calls.
     bool real_time = false;
     bool reading = false;  ///< In real time, also trap opening a file for reading.
     bool signals = false;  ///< In real time, also trap sending a signal.
@@ -52,7 +54,8 @@ class SeccompFilter {
   /// the child has called `install`. Throws `NotVirtual` if the real machine forbids trapping.
   Descriptor listener() const;
 
-  /// See `Machine::defers_signals`.
+  /// Whether the kernel holds a signal back until Hearsay has completed the thread's trapped call, as it can
+  /// since Linux 5.19. If not, a signal interrupts the call.
   bool defers_signals() const { return defers_signals_; }
 
  private:

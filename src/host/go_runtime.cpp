@@ -18,7 +18,9 @@ struct GoProgram {
   std::int64_t cycles = 0;
 };
 
-/// Searching the first megabyte of .text is enough, since the runtime comes first there.
+/// Finds out whether `file` is a Go program. For Go before 1.22, it also locates the code that reads the
+/// CPU's cycle counter, which Hearsay patches to make runs reproducible. Searching the first megabyte of
+/// .text is enough, since the runtime comes first there.
 GoProgram read_go_program(const ElfFile& file) {
   const Elf64_Shdr* const text = file.section(".text");
   if (file.section(".go.buildinfo") == nullptr || text == nullptr) return {};
@@ -55,7 +57,7 @@ bool is_panic_of_go(pid_t thread, int status) {
 }
 
 void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, SyscallWait& wait) {
-  // Identifies sysmon: no other runtime thread sleeps for exactly 20 µs.
+  // Identifies sysmon, Go's monitor thread: no other runtime thread sleeps for exactly 20 µs.
   constexpr Nanos kFirstSleep = 20'000;
   const Nanos long_sleep = processors_of_go(machine) == 1 ? kNanosInSecond : 250 * kNanosInMillisecond;
   thread.is_sysmon |= thread.process->is_go && span == kFirstSleep;
@@ -66,7 +68,9 @@ void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Sy
   wait.until = later(wait.until, long_sleep);
 }
 
-/// This assumes at most two processors, since Go may limit itself to two under a container's CPU quota.
+/// Sysmon, Go's monitor thread, takes logical processors back from threads that block in system calls.
+/// Hearsay extends its sleeps to save work. This ends the extension if blocked threads may hold all
+/// processors. It assumes at most two, since Go may limit itself to two under a container's CPU quota.
 void wake_needed_sysmons(Machine& machine) {
   for (const auto& sysmon : machine.threads) {
     if (!oversleeps(*sysmon)) continue;
@@ -86,7 +90,8 @@ bool wake_all_sysmons(Machine& machine) {
 }
 
 Process* overslept(const Machine& machine) {
-  if (processors_of_go(machine) == 1) return nullptr;  // Go cannot use fewer processors than it is shown.
+  // With a single processor, Hearsay cannot have overestimated how many processors Go uses.
+  if (processors_of_go(machine) == 1) return nullptr;
   for (const auto& thread : machine.threads)
     if (oversleeps(*thread) && thread->wait.until <= machine.now) return thread->process;
   return nullptr;

@@ -20,10 +20,11 @@ struct Machine;
 /// it seldom blocks in a system call, and runs 1.5 times as fast without idle threads.
 int processors_of_go(const Machine& machine);
 
-/// The descriptor that Go's epoll instance gets on the virtual network, and the `maxevents` that Go passes.
-/// Before each blocking `epoll_pwait`, the runtime makes a non-blocking one. Those are half of a server's
-/// calls, and the blocking call reports the same events. So the seccomp filter recognizes them by these two
-/// values, and returns 0 without a trap.
+/// The descriptor number that Hearsay gives to a Go program's epoll instance on the virtual network, and the
+/// `maxevents` that Go passes to `epoll_pwait`. Before each blocking `epoll_pwait`, the runtime makes a
+/// non-blocking one. Those are half of a server's system calls, and can be skipped, since the blocking call
+/// reports the same events. So the seccomp filter recognizes them by these two values, and returns 0 without
+/// notifying Hearsay.
 inline constexpr int kEpollOfGo = 1'023;
 inline constexpr int kEventsOfGo = 128;
 

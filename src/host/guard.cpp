@@ -30,7 +30,8 @@
 namespace hearsay::host {
 namespace {
 
-volatile sig_atomic_t guarded = 0;  // The id of the process that the guard watches.
+// In a guard, a process that waits for its child and then cleans up after it: the id of that child.
+volatile sig_atomic_t guarded = 0;
 
 /// The temporary directory that the guard removes. It is empty if there is no guard.
 std::string& guard_directory() {
@@ -161,8 +162,8 @@ void be_guarded() {
   sigprocmask(SIG_BLOCK, &passed, &before);
   guard_directory() = make_directory();
   if (has_children()) {
-    // A guard could not distinguish the orphans of the existing children from those of nodes. So this process
-    // only waits, and its child becomes the first guard.
+    // A guard kills all orphans that it adopts, and could not tell those of this process's earlier children
+    // from those of nodes. So this process only waits, and its new child becomes the first guard.
     if (const pid_t child = fork_child()) end_as(follow_child(child, before));
     fork_detached_guard(before);
   } else {
@@ -189,7 +190,8 @@ std::filesystem::path temporary_directory() {
                               is_named ? named : "/tmp"));
 }
 
-/// Recreates the guard's directory first, since a node may have removed it.
+/// Creates the new directory inside the one that the guard removes at exit. That one is recreated first,
+/// since a node may have removed it.
 std::string make_directory() {
   if (!guard_directory().empty()) make_directories(guard_directory(), guard_directory());
   const std::string location = guard_directory().empty() ? temporary_directory().string() : guard_directory();

@@ -17,7 +17,8 @@
 
 namespace hearsay::host {
 
-/// Returns the areas of a node in an image: its overlay covers the whole root.
+/// Returns how a node in an image may use each path (see `Area`): one overlay covers its whole root, so all
+/// its changes go to its own disk.
 inline Areas areas_of_image() { return {{"/", Area::layer}}; }
 
 /// What is mounted in a container in addition to its image. All paths are canonical within the image.
@@ -29,8 +30,8 @@ struct ImageLayout {
   std::filesystem::path start = "/";  ///< The working directory, which is created if it is missing.
 };
 
-/// Creates the mount points for one incarnation of the node, and returns the mounts that build its root. The
-/// node's private paths must exist. Throws `CannotRun`.
+/// Creates the mount points for one incarnation of the node, and returns the mounts that build its root. Call
+/// `NodeDirectory::make` first, so that the directories behind its volumes exist. Throws `CannotRun`.
 std::vector<Mount> mounts_of_image(const NodeDirectory& directory, const ImageLayout& layout,
                                    std::uint32_t incarnation);
 

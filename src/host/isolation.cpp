@@ -206,7 +206,8 @@ IsolationLevel supported_isolation_level() {
   return found;
 }
 
-/// Root first tries without a user namespace, which it does not need if it has all its capabilities.
+/// If Hearsay runs as root, it first tries to create the mounts without a user namespace. Root needs none,
+/// unless some of its capabilities were dropped.
 Isolation::Isolation(const NodeDirectory& directory, std::uint32_t generation)
     : start_(fs::current_path()), above_start_(directory.private_above(start_).value_or("")) {
   Builder builder = builder_for(directory, mounts_for(directory, generation));
@@ -259,8 +260,9 @@ Isolation::Isolation(const NodeDirectory& directory, std::vector<Mount> of_image
                   why));
 }
 
-/// The rules depend on the version of Landlock. Version 1 forbids every rename into another directory, and
-/// only version 3 restricts `truncate`.
+/// Builds a Landlock ruleset that allows changes only in the run's directory, in the paths that nodes share,
+/// in /dev and in `log`. Its effect depends on the version of Landlock: version 1 forbids every rename into
+/// another directory, and `truncate` is restricted only since version 3.
 Isolation::Isolation(const NodeDirectory& directory, const fs::path& log) {
   constexpr std::uint64_t kTruncate = 1 << 14;
   constexpr std::uint64_t kOfNames = (LANDLOCK_ACCESS_FS_REFER << 1) - LANDLOCK_ACCESS_FS_REMOVE_DIR;
@@ -292,8 +294,8 @@ void Isolation::check_for_images() {
   const Isolation empty(node, mounts_of_image(node, {}, 1));
 }
 
-/// Entering a mount namespace resets the working directory, so this fails unless it can restore it. From any
-/// other directory, a relative path would lead to real files that the command does not mean.
+/// Entering a mount namespace resets the working directory, so this restores it, and fails if it cannot. In
+/// the wrong working directory, the relative paths in the node's command would lead to unrelated real files.
 bool Isolation::enter() const {
   if (rules_)
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&

@@ -28,17 +28,19 @@ IsolationLevel supported_isolation_level();
 
 class Isolation {
  public:
-  /// Creates the namespaces of a node outside an image. Call `NodeDirectory::make` right before, and do not
-  /// replace the directories that it made while the namespaces are in use. See `mounts_for` for `generation`.
-  /// Throws `CannotRun` if the real machine refuses.
+  /// Creates the namespaces of a node that does not run in a container image. Call `NodeDirectory::make`
+  /// right before, and do not replace the directories that it made while the namespaces are in use.
+  /// `generation` must differ each time for the same node, since it names the overlays' work directories,
+  /// which cannot be reused. Throws `CannotRun` if the real machine refuses.
   Isolation(const NodeDirectory& directory, std::uint32_t generation);
 
   /// Creates the namespaces of a node in an image, from the result of `mounts_of_image`. The user namespace
   /// has a single user, who is root in it.
   Isolation(const NodeDirectory& directory, std::vector<Mount> of_image);
 
-  /// Uses Landlock instead of namespaces. Every write fails unless it goes to the node's own files, to shared
-  /// paths, or to `log`. Throws `CannotRun` if Landlock is unsupported, too.
+  /// Uses Landlock instead of namespaces. Every write fails unless it goes to the node's own files, to the
+  /// real paths that the description lists as `shared`, or to `log`. Throws `CannotRun` if Landlock is
+  /// unsupported, too.
   Isolation(const NodeDirectory& directory, const std::filesystem::path& log);
 
   /// Throws `CannotRun` if the real machine cannot run container images.
@@ -47,8 +49,9 @@ class Isolation {
   /// Moves the calling process into the isolation. Call this in a new process, before `execve`. It does not
   /// allocate. Returns false if it fails.
   ///
-  /// The working directory keeps its path. If a private path hides that directory, the process moves to the
-  /// private path. Only the children of the process are in the PID namespace.
+  /// The working directory keeps its path. It may be hidden by a private path, where the node has its own,
+  /// initially empty directory instead of the real one. The process then moves to that private path. Only the
+  /// children of the process are in the PID namespace.
   bool enter() const;
 
   /// The machine's PID namespace. Null if the real machine refuses to create it, or to mount its /proc.
@@ -60,7 +63,7 @@ class Isolation {
   Descriptor objects_;
   Descriptor rules_;   // The Landlock ruleset. Open only if no namespaces are used.
   std::string start_;  // The working directory to restore after entering the namespaces.
-  /// The private path at or above `start_`, if there is one.
+  /// The private path (see `enter`) at or above `start_`, if there is one. `enter` falls back on it.
   std::string above_start_;
   std::shared_ptr<ProcessTable> process_table_;
 };

@@ -61,7 +61,9 @@ struct Plan {
   SeccompFilter* filter;
   const Isolation* isolation;
   std::uint64_t capabilities;
-  std::vector<char> stack = {};  // For the sibling in `isolate_and_exec`. Empty without a PID namespace.
+  // The stack of the second process that `isolate_and_exec` clones to get into the node's PID namespace.
+  // Empty if there is no such namespace.
+  std::vector<char> stack = {};
 
   // The new process sets the remaining fields.
   bool is_isolated = true;

@@ -62,7 +62,8 @@ struct ToolSetup {
 /// failure.
 pid_t start_tool(const std::vector<std::string>& words, const ToolSetup& setup, std::error_code& error);
 
-/// Returns a `Launch` that would directly start the program which `process` is running. `directory` is its
+/// Returns a `Launch` that would directly start the program which `process` is running, skipping any wrapper
+/// script that started it. `directory` is the node's own directory, which the program finds in the variable
 /// NODE_DIR.
 ///
 /// Returns nothing if a wrapper may have done setup that the `Launch` would not reproduce: `directory`

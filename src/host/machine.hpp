@@ -62,7 +62,8 @@ struct PendingSync {
   off_t to;
 };
 
-/// A file that a server has truncated in order to rewrite it. See syscalls/rewrites.hpp.
+/// A file that a server has truncated in order to rewrite it. Commands that query the server wait until the
+/// rewrite has ended, so that they do not read half a file. See syscalls/rewrites.hpp.
 struct Truncation {
   Nanos at;
   off_t final_size;  ///< The rewrite has ended once the file has this size.
@@ -89,14 +90,15 @@ struct Machine {
   /// 5.19. If not, a signal interrupts the call.
   bool defers_signals = true;
 
-  net::Stack* network = nullptr;  ///< See `NodeSetup::network`.
+  net::Stack* network = nullptr;  ///< The machine's virtual network stack, or null if it has none.
   bool is_client = false;
   bool has_debugger = false;
   Disk* disk = nullptr;
   Nanos date_of_boot = kDateOfBoot;  ///< The offset of the wall clock from `now`. A clock step changes it.
   std::string directory = {};        ///< The node's directory.
-  Nanos hangs_after = 20 * kNanosInSecond;  ///< See `NodeSetup::hangs_after`.
-  std::vector<std::string> absent = {};     ///< See `NodeSetup::absent`.
+  /// How much CPU time the program may use without blocking before it counts as hung.
+  Nanos hangs_after = 20 * kNanosInSecond;
+  std::vector<std::string> absent = {};  ///< The paths for which `open` fails with ENOENT.
   /// Set if a virtual socket has had an event since the node became idle.
   std::shared_ptr<bool> has_news = std::make_shared<bool>();
 
@@ -106,14 +108,17 @@ struct Machine {
   bool traps_files = false;
   bool keeps_counters = false;
 
-  bool is_virtual = true;  ///< False in real time, where only a few handlers run. See real_time_calls.hpp.
+  /// False in real time, where only a few system calls are intercepted. See real_time_calls.hpp.
+  bool is_virtual = true;
 
   bool has_new_signals = false;  ///< Whether a signal was sent since the supervisor last checked the threads.
   bool has_had_signals = false;
 
   std::shared_ptr<const Container> container = {};
-  ProcessTable* process_table = nullptr;       ///< Null if the node shares Hearsay's PID namespace.
-  std::function<Machine*()> find_server = {};  ///< See `NodeSetup::find_server`.
+  ProcessTable* process_table = nullptr;  ///< Null if the node shares Hearsay's PID namespace.
+  /// Set if this program is a client command, which Hearsay runs to query a server. Returns that server's
+  /// `Machine`.
+  std::function<Machine*()> find_server = {};
 
   /// If set, it is called for each process that has executed a program, before that program can change
   /// anything.
@@ -133,10 +138,13 @@ struct Machine {
   /// The Unix sockets that the node has bound: their abstract names, or the identities of their files.
   std::set<std::string> own_sockets = {};
 
-  Nanos now = 0;                   ///< The monotonic clock. Polling moves it a little ahead of `began`.
+  /// The monotonic clock. Each clock read or poll takes a little virtual time, which moves it ahead of
+  /// `began`.
+  Nanos now = 0;
   Nanos began = 0;                 ///< The value of `now` at the start of the latest `Supervisor::run`.
   std::optional<Nanos> born = {};  ///< The time of the program's first trapped call.
-  /// The number of trapped calls so far, not counting those on the supervisor's fast path.
+  /// The number of intercepted system calls so far. It excludes those that the supervisor completes without
+  /// scheduling, such as most calls on files (see `is_immediate`).
   std::uint64_t calls = 0;
   /// The value of `calls` at the last `io_uring_setup`, or 0 if there was none.
   std::uint64_t refused_io_uring = 0;
@@ -153,13 +161,15 @@ struct Machine {
   bool creates_files = false;
   /// Whether a blocked write has made partial progress, which may unblock a reader.
   bool has_written = false;
-  int moved_assertions = 0;  ///< How many earlier assertion files were renamed to preserve them.
+  /// How often the file to which the program writes its assertions was renamed, so that a new process would
+  /// not truncate it.
+  int moved_assertions = 0;
 
-  /// Effects of the call that the kernel is executing. They are processed at the next trapped call, since
-  /// only then is the result visible.
+  /// The syncs and path changes of the system call that the kernel is currently executing. They are processed
+  /// at the next intercepted call, since only then is the result visible.
   std::vector<PendingSync> syncs = {};
   std::vector<ChangedPath> changed_paths = {};
-  std::string bound = {};  ///< The path to which that call binds a Unix socket.
+  std::string bound = {};  ///< The path to which the kernel's current call binds a Unix socket, or empty.
 
   /// The recent truncations, by canonical path.
   std::map<std::filesystem::path, Truncation> truncations = {};
@@ -174,8 +184,8 @@ struct Machine {
 
   bool is_server() const { return network != nullptr && !is_client; }
 
-  /// For a client command, returns the machine of the running server on the same node. Otherwise returns
-  /// null.
+  /// If this program is a client command, which Hearsay runs to query a server, returns the machine of that
+  /// running server. Otherwise returns null.
   Machine* server() const { return find_server ? find_server() : nullptr; }
 
   Nanos date() const { return now + date_of_boot; }

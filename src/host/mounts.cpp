@@ -29,7 +29,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// ---- Choosing the areas.
+// ---- Choosing which real directories are read-only, writable, or covered by an overlay.
 
 /// Whether a later mount hides the mount at `point`. The mount table lists such mounts, too.
 bool is_hidden_mount(const char* point) {
@@ -62,7 +62,8 @@ std::vector<fs::path> mounts_below(const fs::path& directory) {
   return outermost;
 }
 
-/// Whether an overlay on a parent of `directory` can already take the changes to it.
+/// Whether `areas` already has an overlay on a parent of `directory` that can store changes to `directory`.
+/// For that, it must be able to copy up each directory in between.
 bool is_covered(const Areas& areas, fs::path directory) {
   const auto above = area_above(areas, directory);
   if (above == areas.end() || above->second != Area::layer) return false;
@@ -99,7 +100,8 @@ void cover(const fs::path& directory, IsolationLevel privacy, Areas& areas) {
   throw CannotRun(fmt::format("\"private\" in [nodes]: {} cannot be mounted: {}", printable(path), why));
 }
 
-/// Returns the private paths that do not exist on the real machine, grouped by their nearest existing parent.
+/// A private path is one at which the node gets its own, initially empty directory. Returns those that do not
+/// exist on the real machine, grouped by their nearest existing parent.
 std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeDirectory& directory) {
   std::map<fs::path, std::vector<fs::path>> all;
   std::error_code error;
@@ -193,7 +195,8 @@ std::string escaped_for_overlay(const fs::path& path) {
 
 }  // namespace
 
-/// /usr is left out of the overlay on "/", since programs start faster if their files do not come from an
+/// Decides which directories get an overlay, which stores the node's changes on its own disk. If "/" gets
+/// one, /usr is left out and stays read-only, since programs start faster if their files do not come from an
 /// overlay.
 Areas areas_for(IsolationLevel privacy, const std::vector<fs::path>& working_directories,
                 const std::vector<fs::path>& shared) {
@@ -235,7 +238,9 @@ std::optional<fs::path> mount_that_prevents_layer(const fs::path& seen) {
   return {};
 }
 
-/// /proc/net/unix lists each path as it was passed to `bind`, so the paths must be made canonical.
+/// Finds the real machine's bound sockets in /proc/net/unix, and mounts each one that an overlay would cover
+/// directly instead. That file lists each path as it was passed to `bind`, so the paths must be made
+/// canonical.
 void show_real_sockets(Areas& areas) {
   std::ifstream table("/proc/net/unix");
   for (std::string line; std::getline(table, line);) {
@@ -267,8 +272,8 @@ Mount overlay_for(const NodeDirectory& directory, const fs::path& path, const st
           Mount::Kind::overlay, false, path != "/"};
 }
 
-/// The run's directory is a single mount, so that a node can rename a file from its TMPDIR into its own
-/// directory.
+/// Plans the mounts of a node's root. The run's temporary directory, which contains both the node's own
+/// directory and its TMPDIR, is a single mount, so that the node can rename a file from one to the other.
 std::vector<Mount> mounts_for(const NodeDirectory& directory, std::uint32_t generation) {
   using Kind = Mount::Kind;
   MountPlan plan;

@@ -13,20 +13,20 @@
 
 namespace hearsay::host {
 
-/// One step in building the root file system of a node.
+/// One mount operation in building the root file system of a node.
 struct Mount {
   enum class Kind : std::uint8_t {
     bind,     ///< Bind-mounts the real directory or file `source`, with the mounts below it.
     overlay,  ///< Mounts an overlay with the options in `source`.
     memory,
-    directory,  ///< Creates a directory in a tmpfs, as the mount point of a later step.
+    directory,  ///< Creates a directory in a tmpfs, as the mount point of a later mount.
     seal,       ///< Makes the mount at `path` read-only, but not the mounts below it.
   };
   std::string path;
   std::string source = {};
   Kind kind = Kind::bind;
   bool is_read_only = false;
-  /// Whether the step may fail because the user has removed its source in the meantime.
+  /// Whether the mount may fail because the user has removed its source in the meantime.
   bool may_vanish = false;
 };
 
@@ -40,9 +40,9 @@ enum class IsolationLevel : std::uint8_t {
   wide_layers,
 };
 
-/// Returns the areas of a node. Its overlays cover the `working_directories`, the home directory, /tmp and
-/// /var/tmp, and with `IsolationLevel::wide_layers` nearly everything. The `shared` paths stay real and
-/// writable. All paths are canonical.
+/// Returns how a node may use each part of the real file system (see `Area`). Its overlays cover the
+/// `working_directories`, the home directory, /tmp and /var/tmp, and with `IsolationLevel::wide_layers`
+/// nearly everything. The `shared` paths stay real and writable. All paths are canonical.
 Areas areas_for(IsolationLevel privacy, const std::vector<std::filesystem::path>& working_directories,
                 const std::vector<std::filesystem::path>& shared);
 
@@ -54,9 +54,10 @@ std::optional<std::filesystem::path> mount_that_prevents_layer(const std::filesy
 /// through an overlay.
 void show_real_sockets(Areas& areas);
 
-/// Creates the mount points for a node outside an image, and returns the mounts that build its root. The
-/// node's private paths must exist. Each call for the same node needs a new `generation`, since an overlay's
-/// work directory cannot be reused. Throws `CannotRun`.
+/// Creates the mount points for a node that does not run in a container image, and returns the mounts that
+/// build its root. Call `NodeDirectory::make` first, so that the node's own directories exist. Each call for
+/// the same node needs a new `generation`, since an overlay's work directory cannot be reused. Throws
+/// `CannotRun`.
 std::vector<Mount> mounts_for(const NodeDirectory& directory, std::uint32_t generation);
 
 /// Returns an overlay that shows the directories `lower` at `path`, and stores changes on the node's disk.

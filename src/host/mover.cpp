@@ -30,7 +30,8 @@ constexpr const char* kOriginInOverlay = "user.overlay.origin";
 
 int error_of(int result) { return result == 0 ? 0 : errno; }
 
-/// Returns the node's mount points. The run's directory comes last, since no other mount hides it.
+/// Returns the node's mount points. The run's temporary directory comes last, since it is mounted on top of
+/// all others.
 std::vector<fs::path> mount_points_of(const NodeDirectory& directory) {
   std::vector<fs::path> all;
   for (const auto& [path, area] : directory.areas()) all.push_back(path);
@@ -46,8 +47,9 @@ fs::path mount_of(const NodeDirectory& directory, const fs::path& seen) {
   return last;
 }
 
-/// Renames a backing file, and returns 0 or an errno. Falls back on copying, since a shared directory may be
-/// on another file system than the node's disk.
+/// Renames a file at the real path where Hearsay stores it, outside the node's mounts, and returns 0 or an
+/// errno. Falls back on copying, since a directory that all nodes share may be on another file system than
+/// the node's disk.
 int move_place(const fs::path& from, const fs::path& to) {
   const WriteAccess of_directory(from);
   if (const int error = error_of(std::rename(from.c_str(), to.c_str())); error != EXDEV) return error;
@@ -121,13 +123,15 @@ int Mover::move(const Path& from, const Path& to, Mode mode) const {
   if (error == 0) error = put_in(staged, to);
   if (error != 0 || mode == Mode::exchange) put_in(error != 0 ? staged : swapped, from);
   if (PageCache* const cache = disk_.cache();
-      // Data from a shared path counts as synced, since no fault affects shared files.
+      // Data from a real directory that all nodes share counts as synced, since no power failure affects
+      // files there.
       cache != nullptr && disk_.directory().area_of(from) == Area::shared)
     cache->sync_all_in(place_of(to));
   return error;
 }
 
-/// Makes a hard link. A copy cannot replace a link, so both backing paths must be on the same file system.
+/// Makes `to` a hard link to `from`, by linking the real paths where Hearsay stores the files. Unlike a
+/// rename, this cannot fall back on copying, so both real paths must be on the same file system.
 int Mover::add_name(const Path& from, const Path& to) const {
   require_own_copy(from);
   const Path staged = is_in_layer(to) ? Path(disk_.directory().path().native() + ".moved") : place_of(to);

@@ -32,8 +32,9 @@ class Mover {
   int check(const Path& from, const Path& to, Mode mode) const;
   int move(const Path& from, const Path& to, Mode mode) const;
 
-  /// Makes the overlay copy a real file to its upper layer now, and marks the copy as synced. The overlay
-  /// would otherwise copy it at the first change, and a power failure must not leave half of that copy.
+  /// Makes the overlay copy the real file at the path `seen` to its upper layer now, and records the copy as
+  /// synced to disk. The overlay would otherwise copy it at the first change, and a simulated power failure
+  /// could then discard part of the file's original content.
   void copy_into_layer(const Path& seen) const;
 
  private:

@@ -11,8 +11,9 @@
 namespace hearsay::host {
 namespace {
 
-// ThreadSanitizer defers a signal handler until the system call returns. The receive would then never be
-// interrupted, so the timer is disabled in such builds.
+// A timer's signal ends the blocking receive in `wait_for_call`. ThreadSanitizer defers a signal handler
+// until the system call returns, so the receive would never end. The timer is therefore disabled in such
+// builds.
 #if defined(__SANITIZE_THREAD__)
 constexpr bool kHasHandlers = false;
 #elif defined(__has_feature)
@@ -24,9 +25,9 @@ constexpr bool kHasHandlers = true;
 thread_local seccomp_notif received_call = {};
 thread_local std::atomic<bool> is_alarm_set = false;
 
-/// The handler of SIGURG. It has SA_RESTART, so that it does not disturb the thread's other system calls. To
-/// end the receive all the same, it dirties the buffer: the kernel refuses to receive into one that is not
-/// zeroed.
+/// The handler of the timer's SIGURG, which ends the blocking receive in `wait_for_call`. It has SA_RESTART,
+/// so that it does not disturb the thread's other system calls, but that restarts the receive, too. So it
+/// dirties `received_call`: the restarted receive then fails, since the kernel requires a zeroed buffer.
 void on_alarm(int) {
   received_call.flags = 1;
   is_alarm_set = false;

@@ -6,9 +6,9 @@
 
 namespace hearsay::host {
 
-/// A fast path that receives the next trapped call with one system call, where `poll` and a receive take two.
-/// It waits at most about `milliseconds`, and perhaps much less. If it returns nothing, the caller must fall
-/// back on `poll`.
+/// Receives the next system call that the seccomp `listener` has intercepted. This is a fast path that takes
+/// one system call, where `poll` and a receive take two. It waits at most about `milliseconds`, and perhaps
+/// much less. If it returns nothing, the caller must fall back on `poll`.
 ///
 /// The kernel has no timeout for this receive, so a per-thread timer interrupts it with SIGURG. That signal
 /// may also arrive once after the last wait, unless `stop_waiting_for_calls` is called first.

@@ -105,7 +105,8 @@ Node::Node(NodeSetup setup) : setup_(std::move(setup)) {}
 
 Node::~Node() { kill(); }
 
-/// Queued input is held back until the program has started, so that all nodes start in the same way.
+/// Input that was queued earlier is delivered only after the program has started, so that all nodes start in
+/// the same way.
 void Node::start(Tick now) {
   const std::string input(standard_.unsent());
   standard_ = {};
@@ -124,7 +125,8 @@ void Node::start(Tick now) {
 void Node::find_shortcut(Tick now) {
   const Machine& machine = supervisor_->machine();
   if (machine.processes.size() != 1 || machine.ended_count == 0) return;
-  // A shortcut would hide the crash of a wrapper's process.
+  // If one of the wrapper's processes has crashed, make no shortcut: skipping the wrapper would hide that
+  // crash.
   if (std::ranges::any_of(machine.ends, &ProcessExit::is_crash)) return;
   const std::optional<Launch> first = begun_;
   if (!first || has_touched_disk() || !launch_of(process_, setup_.directory)) return;
@@ -173,8 +175,9 @@ void Node::launch(Tick now) {
                                (has_network ? their_output : log).number()};
   const Isolation* const isolation = setup_.disk != nullptr ? setup_.disk->isolation() : nullptr;
   process_table_ = isolation != nullptr ? isolation->process_table() : nullptr;
-  // On a server's machine, process ids are seeded once and then keep growing. For other programs, they are
-  // reseeded at each launch, so that the id is the same with and without a shortcut.
+  // Choose the next process id in the node's PID namespace. On a virtual network, that happens once for the
+  // machine, and the ids then keep growing. Otherwise it happens at each launch, so that the program's id is
+  // the same with and without a shortcut.
   if (process_table_ && (!has_network || !process_table_->is_seeded()))
     process_table_->seed(
         setup_.randomness
@@ -269,7 +272,8 @@ void Node::set_stalls(std::vector<Stall> stalls) {
   if (!supervisor_) return;
   Machine& machine = supervisor_->machine();
   machine.stalls = setup_.stalls;
-  // The last stall fault has ended, so release the stalled threads.
+  // No fault that delays system calls is active any more, so resume the threads that such a fault is
+  // delaying.
   for (const auto& thread : machine.threads)
     if (thread->is_stalled && machine.stalls.empty()) {
       thread->wait.until = machine.now;
@@ -306,8 +310,8 @@ void Node::signal(int number) const {
 void Node::pause() const { signal(SIGSTOP); }
 void Node::resume() const { signal(SIGCONT); }
 
-/// A program that has switched to a user whom Hearsay may not signal is left behind. It may exit once its
-/// input is closed.
+/// Kills and reaps the node's processes. A program that has switched to a user whom Hearsay may not signal is
+/// left behind. It may exit once its input is closed.
 void Node::kill() {
   if (process_ > 0 && setup_.disk != nullptr && !setup_.randomness && !real_calls_)
     note_program(setup_.disk->directory(), process_, false);
@@ -373,8 +377,9 @@ std::vector<Frame> Node::take_stack(bool hangs) {
   return tracer->finish(looping->id, [&] { supervisor_->release(*looping); });
 }
 
-/// Decides by the processes rather than by the end of the output, since a server may close its output, or
-/// leave its work to a child. A container ends with its first process.
+/// Whether a program on a virtual network has ended. This looks at its processes rather than at the end of
+/// its output, since a server may close its output, or leave its work to a child. A container ends with its
+/// first process.
 bool Node::server_has_ended() const {
   if (!supervisor_) return false;
   const Machine& machine = supervisor_->machine();

@@ -51,21 +51,23 @@ struct NodeSetup {
   /// In virtual time, this is polled while the program runs. If it returns true, the node throws `Abandoned`.
   std::function<bool()> is_abandoned = {};
 
-  /// In virtual time: whether writes to standard output and error are trapped. Only then can a thread be
-  /// preempted at such a write, or the node be stopped there. It doubles the trapped calls of most programs.
+  /// In virtual time: whether Hearsay intercepts ("traps") writes to standard output and error. Only then can
+  /// a thread be preempted at such a write, or `Node::stop_after` freeze the node there. It doubles the
+  /// trapped system calls of most programs.
   bool traps_writes = true;
 
   /// If set, the program's sockets and host name are those of this virtual network stack. It requires
-  /// `randomness`. Standard error then goes to `Node::standard()`, too, and `log` is unused. Several nodes
-  /// may share a stack, such as a server and its client commands.
+  /// `randomness`. Standard error then goes to `Node::standard()`, too, and `log` is unused. Several `Node`
+  /// objects may share a stack, such as a server and its client commands: the short-lived programs that
+  /// Hearsay runs to query it.
   net::Stack* network = nullptr;
-  bool is_client = false;  ///< See `net::Packet::is_of_client`.
+  bool is_client = false;  ///< Whether the program is a client command, and not a server.
 
   /// In virtual time: whether any debugger of this user may attach to the program, and stop it indefinitely.
   bool has_debugger = false;
 
-  /// In virtual time: whether a thread can be preempted at a call that changes a file, or the node be stopped
-  /// there.
+  /// In virtual time: whether a thread can be preempted at a call that changes a file, or `Node::stop_before`
+  /// can freeze the node there.
   bool traps_files = false;
 
   /// The node's disk. If null, the program may change the user's real files.
@@ -79,7 +81,8 @@ struct NodeSetup {
   Duration hangs_after = 20 * kSecond;
 
   std::vector<std::string> absent = {};  ///< In virtual time: the paths for which `open` fails with ENOENT.
-  std::vector<Stall> stalls = {};        ///< In virtual time: the active stall faults. Their delays add up.
+  /// In virtual time: the active `stall` faults, which delay random system calls. Their delays add up.
+  std::vector<Stall> stalls = {};
 
   /// On a virtual network: returns whether a line of output may begin a stack trace or a similar report. If
   /// set, the host records the output of each process separately.
@@ -133,8 +136,8 @@ class Node {
   /// children that crashed with a signal.
   std::vector<ProcessExit> take_ends();
 
-  /// Returns the lines of stack traces and similar reports since the last call. See
-  /// `NodeSetup::begins_trace`.
+  /// Returns the lines of stack traces and similar reports that the program has printed since the last call.
+  /// `NodeSetup::begins_trace` decides where a report begins.
   std::vector<TraceLine> take_trace_lines();
 
   /// In virtual time: returns the system calls that the program has made in a busy loop since the last call.

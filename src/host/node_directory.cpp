@@ -78,8 +78,9 @@ bool NodeDirectory::is_for_hearsay(const Path& seen) const {
   return is_within(seen, counters_in(of_run())) || is_within(seen, Path(assertions_of(path_)).parent_path());
 }
 
-/// The run's directory is mounted on top of everything else, so a private path above it does not apply within
-/// it.
+/// Returns the real path that stores the node's own file `seen`. A private path, at which the node sees its
+/// own directory instead of the real one, may be a parent of the run's directory, as /tmp is. It does not
+/// apply within the run's directory, which is mounted on top of everything else.
 std::optional<fs::path> NodeDirectory::place_of(const Path& seen) const {
   if (is_within(seen, path_) || is_within(seen, temporary_)) return seen;
   if (!private_above(seen) || is_within(seen, of_run())) return {};
@@ -125,8 +126,9 @@ std::optional<fs::path> NodeDirectory::resolved(const Path& seen) const {
                        [this](const Path& at) { return place_of(at).value_or(root_ / at.relative_path()); });
 }
 
-/// The new directory behind a private path also gets the permissions of the real directory that it hides,
-/// such as /tmp. If it hides the run's directory, a mount point for that is created in it.
+/// Creates the node's directories. The one that the node sees at a private path also gets the permissions of
+/// the real directory that it hides, such as /tmp. If it hides the run's directory, a mount point for that is
+/// created in it.
 std::vector<fs::path> NodeDirectory::make() const {
   std::vector<Path> made = make_directories(of_run(), path_);
   if (!is_in_image()) made.append_range(make_directories(of_run(), temporary_));

@@ -2,10 +2,13 @@
 
 // Maps the paths that a node sees to the real paths where its files are stored.
 //
-// A node's disk has three parts: its directory, which also stores its private paths; its temporary directory;
-// and its "layer", the upper directory of the overlays that cover some real directories. So each file has two
-// paths. In the host, `seen` is the path that the node's programs use, and `place` is the backing path, at
-// which Hearsay finds the file.
+// A node's disk has three parts: its directory, its temporary directory, and its "layer". The directory also
+// stores the content of its "private paths": paths such as /var/lib/app at which each node sees its own
+// directory instead of the real one. The layer is the upper directory of the overlays that cover some real
+// directories.
+//
+// So each file has two paths. In the host, `seen` is the path that the node's programs use, and `place` is
+// the backing path, at which Hearsay finds the file.
 
 #include <cstdint>
 #include <filesystem>
@@ -53,12 +56,12 @@ class NodeDirectory {
   /// Returns the private path that is at or above the canonical path `seen`, if there is one.
   std::optional<Path> private_above(const Path& seen) const;
 
-  /// The areas outside the private paths and the run's directory.
+  /// How the node may use the paths that are neither private nor in the run's directory.
   const Areas& areas() const { return areas_; }
   Area area_of(const Path& seen) const;
 
-  /// Whether `seen` is where the node writes its assertions or coverage counters. No fault affects those
-  /// files.
+  /// Whether `seen` is where the node's program reports its assertions or code coverage to Hearsay. No fault
+  /// affects those files.
   bool is_for_hearsay(const Path& seen) const;
 
   /// Returns the backing path of the canonical path `seen`. Returns nothing unless it is in

@@ -16,8 +16,9 @@ PageCache::PageCache(NodeDirectory directory, Tick now)
       durable_(directory_.directories_on_disk(), mapped_),
       snapshot_time_(now) {}
 
-/// A snapshot is due every 30 s. No program has run since the last call, so the disk's current content is
-/// also its content at each of the snapshot times in between.
+/// Models writeback with a snapshot of the disk every 30 s, which becomes durable 30 s later. No program has
+/// run since the last call, so the disk's current content can serve for each snapshot that was due in
+/// between.
 void PageCache::pass_time(Tick now) {
   constexpr Duration kToExpire = 30 * kSecond;
   const std::int64_t marks = (now - snapshot_time_) / kToExpire;

@@ -1,7 +1,8 @@
 #pragma once
 
 // Models which data on a node's disk survives a power failure: what programs have synced, and what Linux has
-// written back on its own. Each path is a backing path on that disk, or /proc/PID/fd/N for an unlinked file.
+// written back on its own. Each path is the real path at which Hearsay stores the node's file, or
+// /proc/PID/fd/N for an unlinked file.
 
 #include <sys/stat.h>
 

@@ -57,7 +57,7 @@ ProcessStatus status_of(pid_t thread) {
     return static_cast<pid_t>(std::strtol(ids.c_str() + (ids.rfind('\t') + 1), nullptr, 10));
   };
   const auto tracer = static_cast<pid_t>(number("TracerPid:", 10));
-  // A kernel without PID namespaces has no such line, which gives 0.
+  // A kernel without PID namespaces has no "NSpid:" line, so `local_id` is 0 there.
   const pid_t local_id = innermost("NSpid:");
   return {.state = value_in(text, "State:")[0],
           .name = value_in(text, "Name:"),

@@ -97,7 +97,8 @@ bool Process::begin(Nanos date_of_boot) {
         "--cap-add "
         "SYS_PTRACE to `docker run`, or start the program as its final user, or name its image in \"image\"");
   std::map<std::uint64_t, std::uint64_t> auxv = auxiliary_vector(id_);
-  // The clock word is stored in the unused last bytes of the stack, which follow the AT_EXECFN string.
+  // The process's virtual clock is a 64-bit word in its own memory. It is stored in the unused last bytes of
+  // the stack, which follow the AT_EXECFN string.
   std::uint64_t address = auxv[AT_EXECFN];
   while (const std::size_t size = text_at(address).size()) {
     address += size;
@@ -144,8 +145,8 @@ bool Process::is_in_vdso(std::uint64_t address) const {
 
 /// Whether the process's clock shows less than `time`. Reads the clock from the process only if necessary.
 bool Process::is_behind(Nanos time) {
-  // After `kReadsToYield` clock reads, the program makes a trapped call, in which the host reads the clock.
-  // So `clock_` is stale by at most this much.
+  // Each clock read by the program advances its clock. After `kReadsToYield` reads, the program makes an
+  // intercepted system call, at which the host refreshes `clock_`. So `clock_` lags by at most this much.
   const Nanos max_unseen = to_read_clock_ * kReadsToYield;
   return time > clock_ && (time - clock_ > max_unseen || time > clock());
 }

@@ -74,8 +74,8 @@ class Process {
   /// Advances the process's clock to at least `time`. Call this before one of its threads resumes.
   void resume_at(Nanos time);
 
-  /// Like `write`, for a thread that is about to resume at `time`. It also updates the clock, which saves
-  /// `resume_at` a system call.
+  /// Like `write`, for a thread that is about to resume at `time`. It advances the process's clock in the
+  /// same system call, so that `resume_at` need not make another one.
   bool write_before(Nanos time, std::uint64_t address, std::string_view bytes);
 
   /// Returns the next block of the process's random numbers. The sequence restarts with each new program.
@@ -96,16 +96,20 @@ class Process {
 
   Files files;
   pid_t local_id;  ///< The id in the node's PID namespace. `id()` is the id in Hearsay's.
-  pid_t shown_id;  ///< What `getpid` returns: `local_id`, or an alias. See syscalls/identity.hpp.
+  /// What `getpid` returns: `local_id`, or a made-up id such as 1 in a container. See syscalls/identity.hpp.
+  pid_t shown_id;
   bool has_run_program = false;
   UserIds ids;  ///< The emulated user and group. Used only in a container.
-  /// Whether the descriptor `kEpollOfGo` is reserved for the process's first epoll instance.
+  /// Whether the descriptor number `kEpollOfGo` is reserved for this Go program's first epoll instance. The
+  /// seccomp filter recognizes Go's redundant polls by that number.
   bool has_reserved_epoll_descriptor = false;
   /// Whether the program has queried the terminal attributes of its standard output. See
   /// syscalls/terminal.cpp.
   bool has_asked_about_output = false;
-  bool is_go = false;         ///< Whether it runs a Go program. See go_runtime.hpp.
-  bool needs_sysmon = false;  ///< Whether Go's monitor thread must not oversleep.
+  bool is_go = false;  ///< Whether it runs a Go program. See go_runtime.hpp.
+  /// Whether Go's monitor thread, sysmon, must wake on time. Otherwise Hearsay extends its sleeps to save
+  /// work.
+  bool needs_sysmon = false;
 
   // Evidence that explains why the process ended.
   RecentOutput output;

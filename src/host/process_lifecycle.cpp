@@ -22,7 +22,8 @@ namespace hearsay::host {
 
 /// Registers a thread at its first trapped call, and its process if that is new, too.
 Thread& Supervisor::add_thread(pid_t id) {
-  // `pending_thread_` is unset only if the watchdog has given up waiting for the new thread.
+  // `pending_thread_` describes the `clone` that created this thread. It is unset only if
+  // `handle_call_timeout` has given up waiting for the new thread's first call.
   const pid_t leader = !pending_thread_              ? status_of(id).process
                        : pending_thread_->is_process ? id
                                                      : pending_thread_->parent->id();
@@ -80,8 +81,8 @@ void Supervisor::forget(const Thread& thread) {
   std::erase_if(machine_.threads, [&](const auto& each) { return each.get() == &thread; });
 }
 
-/// Records the exit of `process` in `Machine::ends`. A script may run thousands of tools that fail, so beyond
-/// `kMany` entries, a child is recorded only if its status is new.
+/// Records the exit of `process` in `Machine::ends`. A script may run thousands of tools that fail. So once
+/// `kMany` exits are recorded, a child's exit is added only if none of them has the same status.
 void Supervisor::note_end(Process& process) {
   constexpr std::size_t kMany = 32;
   if (machine_.is_client || !process.has_ended() || std::exchange(process.is_end_noted, true)) return;
@@ -160,7 +161,8 @@ ProcessStatus Supervisor::await_sleep(const Thread& thread) const {
 }
 
 /// Sets `Thread::has_signal` for each blocked thread. The kernel chooses which thread of a process gets a
-/// signal. That thread is recognized by the state 'D', in which it sleeps until its trapped call ends.
+/// signal. The chosen thread shows the state 'D' (uninterruptible sleep) in /proc until Hearsay completes its
+/// intercepted system call.
 void Supervisor::notice_signals() {
   machine_.has_new_signals = false;
   ++events_;

@@ -56,8 +56,9 @@ long mount_own_proc() {
   return last_id;
 }
 
-/// The main function of init. It shares `errno` with a thread of Hearsay, so after its first reply it makes
-/// no call that can fail.
+/// The main function of init, process 1 of the namespace. It signals that it is ready, and then serves each
+/// `InitRequest`. It shares `errno` with a thread of Hearsay, which resumes at that signal. So afterwards it
+/// makes no call that can fail.
 int run_init(void* setup) {
   constexpr int kChannel = 0;
   syscall(SYS_dup3, static_cast<const InitSetup*>(setup)->channel, kChannel, 0);

@@ -1,7 +1,7 @@
 #pragma once
 
-// The PID namespace of one simulated machine, with its own /proc. A node's programs and its client commands
-// share it, so they can see and signal each other, but no other process.
+// The PID namespace of one simulated machine, with its own /proc. A node's server shares it with the commands
+// that Hearsay runs to query that server. So they can see and signal each other, but no other process.
 //
 // Process 1 of the namespace is a minimal init that runs in Hearsay's memory. It adopts orphans, but reaps
 // one only on request, since Hearsay must first read the exit status from the zombie. When Hearsay ends, init

@@ -107,8 +107,9 @@ bool RealTimeCalls::tries_to_answer(Thread& thread) {
   return true;
 }
 
-/// Runs the handler of `call`. Most calls are not trapped in real time, so the descriptor table and the
-/// memory handle may go stale, and are not reused between calls.
+/// Runs the handler of `call`. In real time, Hearsay does not see most system calls, so what it knows about a
+/// process's descriptors, and its handle on that process's memory, may go stale. Neither is reused between
+/// calls.
 std::optional<SyscallResult> RealTimeCalls::handle(Syscall& call) {
   if (call.number() == SYS_wait4 || call.number() == SYS_waitid) return attempt_wait(call);
   if (watches_build()) note_real_call(disk_.directory(), call.thread.call);

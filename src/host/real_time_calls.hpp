@@ -21,8 +21,8 @@ namespace hearsay::host {
 /// Responds to the trapped calls of one node, on a dedicated thread.
 class RealTimeCalls {
  public:
-  /// `listener` must come from a filter with `Traps::real_time`. `first` is the node's first process, which
-  /// the caller reaps.
+  /// `listener` must come from a `SeccompFilter` that was built for real time (`Traps::real_time`). `first`
+  /// is the node's first process, which the caller reaps.
   RealTimeCalls(Descriptor listener, pid_t first, const Disk& disk, StreamEnd& standard);
 
   /// Kills all known processes of the node, since nobody would respond to their calls any more.

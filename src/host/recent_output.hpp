@@ -22,7 +22,8 @@ class RecentOutput {
  public:
   void add(pid_t thread, Nanos now, std::string_view bytes);
 
-  /// Excludes an injected stall from the age of the output, so that the stall does not make any line expire.
+  /// Records that a fault has delayed a system call of the process by `stall`. That time does not count
+  /// towards the age of the output, so the delay does not make any line expire.
   void add_stall(Nanos stall) { stalled_ += stall; }
 
   /// Adds the output of a child that has ended, since a script prints through the programs that it runs.
@@ -35,7 +36,7 @@ class RecentOutput {
  private:
   struct Write {
     pid_t thread;
-    Nanos at;  // The time of the write, minus all earlier stalls.
+    Nanos at;  // The time of the write, minus all earlier delays from `add_stall`.
     std::string bytes;
   };
 

@@ -86,7 +86,8 @@ Stacks Node::dump_stacks(Tick now) {
   constexpr std::size_t kLinesOfGo = 2'000;
   machine.traces.enough = is_go ? kLinesOfGo : 0;
   machine.hangs_after = std::max(machine.hangs_after, 20 * kNanosInSecond);
-  // Capture every line at its write, so that no wrapper can change the dump.
+  // Treat every line as part of a stack trace, so that it is captured when the program writes it, before a
+  // wrapper script can change it.
   machine.traces.begins = [](std::string_view) { return true; };
   ::kill(process, is_go ? SIGABRT : SIGQUIT);
   machine.signalled();

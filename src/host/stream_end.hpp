@@ -54,8 +54,8 @@ class StreamEnd {
   void connect(Descriptor input, Descriptor output);
 
   /// `flush` writes queued input to the pipe, and `drain` reads output from the other pipe, as far as
-  /// possible without blocking. `drain` is sure to notice that the node closed its output only with
-  /// `to_the_end`.
+  /// possible without blocking. Without `to_the_end`, `drain` stops after a short read, and so may not notice
+  /// that the node has closed its output.
   void flush();
   void drain(bool to_the_end = true);
 

@@ -72,8 +72,9 @@ void Supervisor::run(Tick now) {
   if (standard.is_full())
     throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", StreamEnd::kMaxUntaken >> 20));
   end_instant(standard.untaken().size() - written);
-  // If the program produced output only when Go's overslept sysmon woke, it uses fewer processors than it is
-  // shown. Its sysmon must then wake on time.
+  // Hearsay extends the sleeps of Go's monitor thread, sysmon, while it assumes that the program has a free
+  // logical processor. If the program produced output only when such a sleep ended, that assumption was
+  // wrong. From now on, its sysmon must wake on time.
   for (const auto& process : machine_.processes)
     process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;
 }
@@ -223,8 +224,9 @@ bool Supervisor::is_preempted(const Thread& thread) {
          0;
 }
 
-/// Returns how long the stall faults delay the current call, or 0. The random numbers are independent of
-/// `scheduler_random_`, so a run in which no stall hits keeps its schedule.
+/// Returns how long the `stall` faults, which delay random system calls, delay the current call, or 0. `row`
+/// describes that call. The random numbers are independent of `scheduler_random_`, so if no call is delayed,
+/// threads run in the same order as without the faults.
 Nanos Supervisor::stall_before(const TrappedCall& row) const {
   constexpr std::array kOthers = {SYS_read, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_connect};
   constexpr std::uint32_t kHalvings = 12;
@@ -344,7 +346,7 @@ bool Supervisor::schedule_next_thread(const Thread* not_to) {
 }
 
 bool Supervisor::try_to_run(Thread& thread) {
-  // Not even a signal ends an injected stall.
+  // Not even a signal ends the delay that a `stall` fault has imposed on a call.
   if (thread.is_stalled && thread.wait.until > machine_.now) return false;
   if (thread.state == Thread::State::unhandled || thread.is_stalled) {
     ++events_;

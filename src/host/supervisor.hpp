@@ -66,8 +66,8 @@ class Supervisor {
   /// `milliseconds` for them to continue.
   bool serve_debugger(int milliseconds);
 
-  /// Returns the thread that caused a `NeverPauses`: the one that is computing, or else the one that made the
-  /// most calls. Returns null if the node has no thread.
+  /// After `run` has thrown `NeverPauses` because the node never blocks, returns the thread responsible: the
+  /// one that is computing, or else the one that made the most calls. Returns null if the node has no thread.
   const Thread* looping_thread() const;
 
   /// Fails the trapped call of `thread` with EINTR, so that a tracer can stop the thread. Afterwards, the
@@ -85,7 +85,8 @@ class Supervisor {
     bool is_process;
   };
 
-  /// The watchdog's state while no trapped call arrives. The counts are of timeouts of `kCallTimeoutMs`.
+  /// State for finding out why a running thread makes no trapped call. A timeout is one wait of
+  /// `kCallTimeoutMs` for such a call.
   struct CallTimeouts {
     int in_a_row = 0;
     int asleep = 0;  ///< The timeouts in this `run` at which a thread slept in a call that is not trapped.
@@ -161,7 +162,7 @@ class Supervisor {
   bool reclaim_set_aside_call(const seccomp_notif& call);
   void await_debugger();
 
-  // How long to wait for a trapped call before the watchdog checks why none arrives.
+  // How long to wait for a trapped call before `handle_call_timeout` checks why none arrives.
   static constexpr int kCallTimeoutMs = 10;
 
   Machine machine_;
@@ -178,9 +179,12 @@ class Supervisor {
   bool overlapped_ = false;       // Whether a call arrived while another thread was still running.
   std::uint64_t events_ = 0;      // Counts the events that may unblock a waiting call.
   std::uint64_t first_call_ = 0;  // `Machine::calls` at the start of this `run`.
-  std::optional<std::uint64_t>
-      unix_socket_activity_;           // `net::Stack::hidden_work` when the node last became idle.
-  std::uint64_t immediate_calls_ = 0;  // The number of consecutive calls for which `is_immediate` held.
+  // The machine's counter of Unix socket traffic, `net::Stack::unix_socket_activity`, when the node last
+  // became idle.
+  std::optional<std::uint64_t> unix_socket_activity_;
+  // The number of consecutive calls that needed no scheduling, such as most calls on files (see
+  // `is_immediate`).
+  std::uint64_t immediate_calls_ = 0;
   CallTimeouts call_timeouts_;
   Instant instant_;
   LogBurst log_burst_;

@@ -199,9 +199,9 @@ void SyncedData::hand_over(const fs::path& old, const fs::path& copy) {
   kept_.insert(std::move(entry));
 }
 
-/// Makes the entry `path` of `directory` durable, and returns its inode. A rename is atomic, so the file also
-/// loses each durable name that it no longer has. If an overlay has put a whiteout at such a name, the
-/// whiteout becomes durable, too.
+/// Makes the entry `path` of `directory` durable, and returns its inode. If the file was renamed, its old
+/// name stops being durable at the same time, since a rename is atomic. If an overlay has put a whiteout (its
+/// marker for a removed file) at the old name, the whiteout becomes durable, too.
 ino_t SyncedData::keep_name(ino_t directory, const fs::path& path) {
   const struct stat is = status_at(path);
   const Place place = {directory, path.filename()};

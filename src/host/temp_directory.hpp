@@ -17,7 +17,7 @@ class TempDirectory {
   TempDirectory() : path_(make_directory()) {}
 
   /// Creates a directory whose path begins with `prefix`, which must be canonical. It holds a shared lock on
-  /// the directory, and the guard process removes it if Hearsay is killed.
+  /// the directory. If Hearsay is killed, its cleanup process (the guard of guard.hpp) removes the directory.
   explicit TempDirectory(const std::string& prefix);
 
   /// Creates a directory whose name depends only on `identity`. A program may send its path to its peers, so

@@ -36,11 +36,13 @@ struct SyscallWait {
   /// rules.
   std::optional<SyscallResult> (*on_signal)(Syscall& call) = nullptr;
 
-  std::uint64_t futex = 0;           ///< The address of the awaited futex, or 0.
-  bool ends_at_date = false;         ///< Whether the deadline is a wall-clock time, which a clock step moves.
-  bool reads_input = false;          ///< Whether the call reads standard input directly, bypassing the pipe.
-  bool is_parked = false;            ///< Whether this is how a runtime parks a thread that has no work.
-  Nanos requested_until = kForever;  ///< The original deadline of Go's sysmon, if it is made to oversleep.
+  std::uint64_t futex = 0;    ///< The address of the awaited futex, or 0.
+  bool ends_at_date = false;  ///< Whether the deadline is a wall-clock time, which a clock step moves.
+  bool reads_input = false;   ///< Whether the call reads standard input directly, bypassing the pipe.
+  bool is_parked = false;     ///< Whether this is how a runtime parks a thread that has no work.
+  /// The deadline that the thread asked for, if Hearsay has made `until` later. It does that to Go's monitor
+  /// thread, to save wake-ups.
+  Nanos requested_until = kForever;
 };
 
 struct SyscallResult {
@@ -76,7 +78,9 @@ struct Thread {
   SyscallWait wait = {};
   std::int64_t result = 0;
   std::uint64_t waits_since = 0;  ///< `Machine::calls` when it blocked, which orders the waiters.
-  std::uint64_t attempted = 0;    ///< The supervisor's event count when `wait.attempt` last failed.
+  /// The supervisor's count of events that may unblock a call, when `wait.attempt` last failed. It retries
+  /// only once that count has grown.
+  std::uint64_t attempted = 0;
   std::uint64_t moved = 0;        ///< The bytes or messages that the current call has transferred so far.
   std::uint64_t calls = 0;        ///< The number of its trapped calls in the current virtual instant.
   int polls = 0;                  ///< How often it was put to sleep for polling since it last really blocked.
@@ -85,13 +89,15 @@ struct Thread {
   std::uint64_t clock_reads = 0;  ///< The consecutive clock reads, up to and including the current call.
   std::uint64_t earlier_clock_reads = 0;  ///< The value of `clock_reads` before the current call.
   bool has_signal = false;                ///< Whether a signal handler will run when its call ends.
-  /// Whether a stall fault delays its call until `wait.until`, before any handler sees it.
+  /// Whether a `stall` fault delays the thread's system call until `wait.until`, before any handler sees it.
   bool is_stalled = false;
   bool is_set_aside = false;  ///< Whether a debugger has interrupted its call. See debugger.cpp.
   bool is_sysmon = false;     ///< Whether it is Go's monitor thread.
-  /// When it began to wait for a half-written file. See syscalls/rewrites.hpp.
+  /// When the thread began to wait to open a file that the node's server is rewriting. See
+  /// syscalls/rewrites.hpp.
   std::optional<Nanos> awaits_rewrite_since = {};
-  /// Whether its next `getpid` checks the sender of a signal. See syscalls/identity.cpp.
+  /// Whether Hearsay has just sent it one of the C library's internal signals. The handler compares the
+  /// sender with `getpid()`, so the next `getpid` must return Hearsay's id.
   bool asks_for_sender = false;
   PendingOutput printing = {};
   pid_t local_id = 0;     ///< The thread's id in the node's PID namespace.

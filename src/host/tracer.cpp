@@ -112,9 +112,10 @@ bool Tracer::serve(pid_t thread) {
   return is_done;
 }
 
-/// Takes one sample of a looping thread, and returns whether there are enough samples. The innermost frames
-/// of the first sample are arbitrary, so later samples mark the frames from which the thread has returned.
-/// Only a sample with a shallower stack than all earlier ones needs a backtrace.
+/// Takes one stack sample of a looping thread, and returns whether there are enough samples. The aim is to
+/// find the function that contains the loop. The first sample is kept, but its innermost frames are just what
+/// the loop happened to call. So later samples set `was_returned_from` on the frames that the thread has
+/// left. Only a sample with a shallower stack than all earlier ones needs a backtrace.
 bool Tracer::note_loop(pid_t thread) {
   if (const std::uint64_t top = stack_pointer_of(thread); samples_ == 0 || top > outermost_) {
     outermost_ = top;

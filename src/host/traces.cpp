@@ -15,8 +15,8 @@ void extend_line(std::string& line, std::string_view bytes) {
   if (line.size() > 2 * kOfEachEnd) line.erase(kOfEachEnd, line.size() - 2 * kOfEachEnd);
 }
 
-/// Limits the memory for a flood of lines. It keeps each line that may begin a report, and the next lines of
-/// the same thread.
+/// Drops captured lines once there are very many, to limit memory. It keeps each line that may begin a report
+/// such as a stack trace, and the lines of the same thread that follow it, up to `kOfTrace`.
 void thin_out(Traces& traces) {
   constexpr std::size_t kFlood = 100'000;
   constexpr std::size_t kOfTrace = 2'000;

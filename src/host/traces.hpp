@@ -38,7 +38,8 @@ struct Traces {
   bool (*begins)(std::string_view line) = nullptr;
 
   std::vector<TraceLine> lines = {};  ///< The lines that the caller has not yet taken.
-  Nanos until = 0;         ///< Until this time, a report is being printed, so no stall is injected.
+  /// Until this time, the node is printing a report, so no fault may delay its system calls.
+  Nanos until = 0;
   std::size_t enough = 0;  ///< The number of lines at which `add` throws `EnoughLines`, or 0 for no limit.
 
   void add(pid_t thread, PendingOutput& printing, Nanos now, std::string_view bytes, bool is_relayed);

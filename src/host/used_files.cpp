@@ -216,8 +216,8 @@ void note_names(const NodeDirectory& directory, const fs::path& seen, bool is_li
 
 }  // namespace
 
-/// /usr/local and /usr/src are not listed, since the package manager does not own them. The working directory
-/// never counts as a system directory, since a checkout may be anywhere.
+/// Whether `path` is in a directory that the package manager or the kernel owns. That excludes /usr/local and
+/// /usr/src. The working directory never counts as a system directory, since a checkout may be anywhere.
 bool belongs_to_system(const fs::path& path) {
   constexpr std::array kStarts = {"/usr/lib", "/usr/share/", "/usr/include/", "/usr/bin/", "/usr/sbin/",
                                   "/lib",     "/bin/",       "/sbin/",        "/etc/",     "/var/cache/"};
@@ -312,7 +312,8 @@ void note_opening(const NodeDirectory& directory, const fs::path& seen, int flag
     note_names(directory, seen, (flags & O_DIRECTORY) != 0);
 }
 
-/// /bin/sh and /usr/bin/env do not count, since Hearsay itself starts commands through them.
+/// Adds an executed program to the build. /bin/sh and /usr/bin/env are left out, since Hearsay itself starts
+/// commands through them.
 void note_execution(const NodeDirectory& directory, const fs::path& seen) {
   std::error_code error;
   if (watches_build() && !fs::equivalent(seen, "/bin/sh", error) &&

@@ -30,9 +30,9 @@ BuildFiles build_so_far();
 void refuse_changed_build();
 
 /// Runs `work`, and returns everything that nodes have observed of the real file system meanwhile, by
-/// absolute path. Unlike the build, this includes system files, every missing file and listed directory, and
-/// paths that were only passed to `stat`. It requires `watch_build`, and no other run may be in progress.
-/// `notes_all_files` is true during the call.
+/// absolute path. Unlike `build_so_far`, this includes system files, every missing file and listed directory,
+/// and paths that were only passed to `stat`. Call `watch_build` first, and have no other run in progress.
+/// `notes_all_files` returns true while `work` runs.
 BuildFiles files_found_during(const std::function<void()>& work);
 bool notes_all_files();
 
@@ -52,8 +52,8 @@ void leave_out_of_build(const std::filesystem::path& path);
 /// must not be a secret.
 void note_variable(const std::string& name);
 
-/// Records that containers see a copy of the real path `source` at `seen`. In an image, only such copies
-/// count for the build.
+/// Records that nodes in a container image see a copy of the real path `source` at `seen`. Of the files that
+/// such a node uses, only these copies count as part of the build.
 void note_mount(const std::filesystem::path& seen, const std::filesystem::path& source);
 
 /// Call these before a node opens or executes the absolute path `seen`, which need not exist.

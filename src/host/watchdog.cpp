@@ -27,12 +27,13 @@
 namespace hearsay::host {
 namespace {
 
-/// Thresholds, counted in timeouts of `kCallTimeoutMs` without a trapped call. After each, the watchdog
-/// assumes:
+/// Thresholds for a running thread from which no intercepted ("trapped") system call arrives. They count
+/// waits of `kCallTimeoutMs` each. Once a threshold is reached, the watchdog assumes:
 ///
-/// - `kTimeoutsBeforeSwitch`: the sleeping thread waits for another thread, which must be scheduled.
-/// - `kTimeoutsBeforeUntrapped`: it is blocked in a call that is not trapped.
-/// - `kTimeoutsBeforeLostThread`: a newly created thread has ended without making a trapped call.
+///  - `kTimeoutsBeforeSwitch`: a thread that sleeps in the kernel waits for another thread, which must be
+///    scheduled.
+///  - `kTimeoutsBeforeUntrapped`: the sleeping thread is blocked in a call that is not trapped.
+///  - `kTimeoutsBeforeLostThread`: a newly created thread has ended without making a trapped call.
 constexpr int kTimeoutsBeforeSwitch = 3;
 constexpr int kTimeoutsBeforeUntrapped = 200;
 constexpr int kTimeoutsBeforeLostThread = 100;
@@ -42,8 +43,9 @@ constexpr int kTimeoutsBeforeLostThread = 100;
 constexpr Nanos kSpinCpuTime = kNanosInSecond / 2;
 
 /// A node that exceeds `kMaxCalls` calls or `kMaxOutput` bytes of output in one virtual instant is considered
-/// to be in a loop. These limits count work, so they do not depend on the real machine's speed. They grow in
-/// proportion if `hangs_after` exceeds `kUsualHang`.
+/// to be in a loop. These limits count work, so they do not depend on the real machine's speed.
+/// `Machine::hangs_after` is the CPU time that a node may use without blocking. If it exceeds its default,
+/// `kUsualHang`, both limits grow in proportion.
 constexpr double kMaxCalls = 1'000'000;
 constexpr double kMaxOutput = std::uint64_t{2} << 30;
 constexpr Nanos kUsualHang = 20 * kNanosInSecond;
@@ -126,7 +128,7 @@ void Supervisor::enforce_memory_limit() const {
 
 /// Throws `NeverPauses` if the node has done too much work in this instant. A loop with expensive iterations
 /// would need hours to reach `kMaxCalls`, so the CPU time is limited, too. That limit is well above
-/// `hangs_after`, since a correct program may do long work in several steps.
+/// `hangs_after`, since a correct program may do several long computations in one instant.
 void Supervisor::enforce_cpu_limit() {
   const double scale = std::max(1.0, static_cast<double>(machine_.hangs_after) / kUsualHang);
   const Nanos now = computed();
@@ -182,10 +184,11 @@ void Supervisor::detect_busy_loop(const Thread& thread, const TrappedCall& row) 
 /// Resets the work counters in `instant_`, unless the node seems to be in a loop. Call this when the node
 /// becomes idle.
 ///
-/// A thread that has read the clock often is made to sleep briefly. A runtime such as Node.js reads the clock
-/// regularly, so an endless loop in it would advance time at a crawl without ever reaching a limit, and the
-/// run would take days. So if a lot of work preceded such a sleep, the counters keep running across it. A few
-/// lines of output count as a lot of work, since a logger reads the clock for each line.
+/// Hearsay makes a thread that has read the clock often sleep briefly, and the node then counts as idle. A
+/// runtime such as Node.js reads the clock regularly. If each such sleep reset the counters, an endless loop
+/// would never reach a limit, virtual time would crawl, and the run would take days. So if a lot of work
+/// preceded such a sleep, the counters are kept. A few lines of output count as a lot of work, since a logger
+/// reads the clock for each line.
 void Supervisor::end_instant(std::uint64_t bytes_of_output) {
   constexpr std::uint64_t kMuchOutput = 512;
   Nanos polls_until = 0;
@@ -204,7 +207,8 @@ void Supervisor::end_instant(std::uint64_t bytes_of_output) {
   for (const auto& thread : machine_.threads) thread->calls = 0;
 }
 
-/// A thread that waits for its `vfork` child ranks last, since a tracer cannot stop it.
+/// Picks the thread that is computing, or else the one that made the most calls. A thread that waits for its
+/// `vfork` child ranks last, since a tracer cannot stop it to capture its stack.
 const Thread* Supervisor::looping_thread() const {
   const auto rank = [](const auto& thread) {
     const bool computes = thread->state == Thread::State::running && status_of(thread->id).state == 'R';
@@ -219,10 +223,11 @@ void Supervisor::release(const Thread& thread) const {
   listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 
-/// Advances the node's clock until its next sleeping thread wakes, within a small limit, and returns whether
-/// it did. A spinning thread may be waiting for one that sleeps briefly, as when Erlang starts. This is done
-/// only on a virtual network, where a node cannot fall back on real time. Go preempts a spinning goroutine
-/// only after 10 ms, so it needs longer steps.
+/// Call this while a thread spins. Advances the node's clock until its next sleeping thread wakes, within a
+/// small limit, and returns whether it did. The spinning thread may be waiting for one that sleeps briefly,
+/// as when Erlang starts. This is done only on a virtual network, since such a node cannot be run in real
+/// time instead. For Go, the clock advances in larger increments, since Go preempts a spinning goroutine only
+/// after 10 ms.
 bool Supervisor::advance_past_spinner() {
   constexpr Nanos kMaxSteps = 100;
   if (machine_.network == nullptr) return false;
@@ -263,7 +268,7 @@ void Supervisor::handle_call_timeout() {
     if (status.has_ended()) return forget(*thread);
     (status.state == 'S' || status.state == 'T' ? asleep : awake) = thread.get();
   }
-  // The thread is asleep in a call that has only just been trapped.
+  // A notification is pending, so the thread only sleeps in a call that has just been trapped.
   if (poll(watched_.data(), 1, 0) > 0) return;
   const bool is_stuck = asleep != nullptr && awake == nullptr;
   if (is_stuck && ++call_timeouts_.asleep > kTimeoutsBeforeUntrapped) throw NotVirtual(where_asleep(*asleep));

@@ -8,10 +8,11 @@
 
 #include "host/arch/processor.hpp"
 
-// Replacement code for the vDSO. `hearsay_look_at_day` is `gettimeofday(x0, x1)`, and `hearsay_look` is
-// `clock_gettime(w0, x1)`. Both expect a `ClockData` right after the code. The other three are stubs of 16
-// bytes that make the system call or return ENOSYS. Each function begins with `bti c`, since the vDSO may be
-// protected by branch target identification.
+// Replacement code for the vDSO, through which programs read the clock. `hearsay_look_at_day` is
+// `gettimeofday(x0, x1)`, and `hearsay_look` is `clock_gettime(w0, x1)`. Both read the virtual clock, and
+// expect a `ClockData` (see processor.hpp) right after the code. The other three are stubs of 16 bytes that
+// make the system call or return ENOSYS. Each function begins with `bti c`, since the vDSO may be protected
+// by branch target identification.
 extern "C" const char hearsay_look_at_day[], hearsay_look[], hearsay_look_end[];
 extern "C" const char hearsay_call_for_day[], hearsay_call_for_clock[], hearsay_refuse[];
 asm(R"(
@@ -100,7 +101,7 @@ const Processor& processor() {
 
 std::string code_for_vdso(std::string_view function, std::uint64_t size, const ClockData& data) {
   constexpr std::size_t kShort = 16;
-  // Fails with ENOSYS, so that programs use the system call, which is trapped.
+  // Fails with ENOSYS, so that programs use the `getrandom` system call, which Hearsay intercepts.
   if (function == "__kernel_getrandom") return {hearsay_refuse, kShort};
   const bool is_of_day = function == "__kernel_gettimeofday";
   if (function != "__kernel_clock_gettime" && !is_of_day) return "";

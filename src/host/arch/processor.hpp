@@ -20,8 +20,9 @@ struct Processor {
 };
 const Processor& processor();
 
-/// Parameters of the patched clock code, stored right after that code in the vDSO. Each read of the clock
-/// adds `nanos_per_read` to the clock word at `address`.
+/// Parameters of the code that replaces the vDSO's clock functions, stored right after that code. A process's
+/// virtual clock is the 64-bit word at `address` in its memory, and each read of the clock adds
+/// `nanos_per_read` to that word.
 struct ClockData {
   std::uint64_t address;
   std::uint64_t nanos_per_read;

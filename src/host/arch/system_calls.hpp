@@ -1,7 +1,8 @@
 #pragma once
 
 // System call numbers. A call that this architecture does not have gets a negative number, which no program
-// uses. `SYS_first_of_program` is a call that the C library makes first when a program starts.
+// uses. `SYS_first_of_program` is an alias for a call that the C library makes first when a program starts.
+// Hearsay intercepts it to set up the new program before that does anything else.
 
 #include <sys/syscall.h>
 

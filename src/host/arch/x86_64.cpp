@@ -6,8 +6,9 @@
 
 #include "host/arch/processor.hpp"
 
-// Replacement code for the vDSO. `hearsay_look_at_day` is `gettimeofday(%rdi, %rsi)`, and `hearsay_look` is
-// `clock_gettime(%edi, %rsi)`. Both expect a `ClockData` right after the code.
+// Replacement code for the vDSO, through which programs read the clock. `hearsay_look_at_day` is
+// `gettimeofday(%rdi, %rsi)`, and `hearsay_look` is `clock_gettime(%edi, %rsi)`. Both read the virtual clock,
+// and expect a `ClockData` (see processor.hpp) right after the code.
 extern "C" const char hearsay_look_at_day[], hearsay_look[], hearsay_look_end[];
 asm(R"(
   .pushsection .rodata
@@ -84,7 +85,7 @@ const Processor& processor() {
 
 std::string code_for_vdso(std::string_view function, std::uint64_t size, const ClockData& data) {
   if (function == "__vdso_time") return code_of_call('\xC9');
-  // Fails with ENOSYS, so that programs use the system call, which is trapped.
+  // Fails with ENOSYS, so that programs use the `getrandom` system call, which Hearsay intercepts.
   if (function == "__vdso_getrandom")
     return {'\x48', '\xC7', '\xC0', '\xDA', '\xFF', '\xFF', '\xFF', '\xC3'};  // mov $-ENOSYS, %rax; ret
   const bool is_of_day = function == "__vdso_gettimeofday";

@@ -27,7 +27,8 @@ struct Connection {
   /// applies while `Tcp::holds_port` is true.
   std::optional<PortClaim> claim = {};
 
-  /// The state at the last `Stack::settle`, which compares it with the current one to wake the socket.
+  /// The connection's state when `Stack::settle` last processed a change of it. That function compares it
+  /// with the current state to decide whether to wake the socket's readers or writers.
   struct Seen {
     std::size_t unread = 0;
     bool is_writable = true;

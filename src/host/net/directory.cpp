@@ -9,7 +9,8 @@
 namespace hearsay::host::net {
 namespace {
 
-// The number of values, from 1, for the middle bytes of 127.x.y.z.
+// How many networks 127.x.y.0 there are for machines, from 127.0.1.0 to 127.255.254.0. Each change of address
+// moves a machine to the next one.
 constexpr std::uint32_t kNetworks = 0xFFFE;
 
 std::uint32_t network_of(const Address& address) { return address.ip[13] * 256U + address.ip[14]; }
@@ -38,15 +39,16 @@ Address Directory::address(std::size_t machine, std::uint16_t port) const {
   return Address::of_number(number, port);
 }
 
-/// Returns the address `number`, increased by one for each fixed address above `begin` that it must skip.
+/// Returns the IPv4 address `number`, increased by one for each address above `begin` that it must skip
+/// because `fix_address` has assigned it to a particular machine.
 std::uint32_t Directory::after_fixed(std::uint32_t begin, std::uint32_t number) const {
   for (const auto& [fixed, owner] : fixed_)
     if (fixed > begin && fixed <= number) ++number;
   return number;
 }
 
-/// Normally, a machine with a fixed address leaves its default address unused. Returns whether the subnet is
-/// too small for that, so that the other machines must be numbered without gaps.
+/// Normally, a machine that got its address from `fix_address` leaves its default address unused. Returns
+/// whether the subnet is too small for that, so that the other machines must be numbered consecutively.
 bool Directory::is_tight(const Subnet& subnet) const {
   std::size_t last = size();
   while (last > 0 && std::ranges::contains(fixed_, last - 1, [](const auto& each) { return each.second; }))

@@ -241,7 +241,7 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
   if (values.empty() || effect.is_missing) {
     ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NXDOMAIN);
   } else if (ldns_rr_get_type(question) == (is_reverse ? LDNS_RR_TYPE_PTR : LDNS_RR_TYPE_A)) {
-    // With `OneHost`, all machines show as 127.0.0.1.
+    // If the machines share one localhost (`OneHost`), they all show as 127.0.0.1, so remove the duplicates.
     values.erase(std::unique(values.begin(), values.end()), values.end());
     shuffle(values, from.machine(), name);
     for (const std::string& value : values) add_answer(reply.get(), question, value);

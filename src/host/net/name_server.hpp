@@ -36,9 +36,9 @@ class NameServer {
     Duration delay = 0;
   };
 
-  /// Answers A and PTR queries. Other types get an empty answer. An unknown name is recorded in
-  /// `Stack::outside` of the querying machine. Faults never affect localhost, or that machine's own host
-  /// name.
+  /// Answers the A and PTR queries of the machine `from`. Other types get an empty answer. An unknown name is
+  /// recorded as an attempt to reach something outside the cluster (`Stack::outside`). Faults never affect
+  /// localhost, or that machine's own host name.
   Reply answer(Stack& from, std::string_view query, bool is_datagram, bool is_of_client);
 
   /// The lines of /etc/hosts on one machine.
@@ -74,7 +74,9 @@ class NameServer {
     std::size_t machine;
     NameFault fault;
     std::optional<Directory> before;  // For stale responses: the address book when the fault began.
-    bool is_over = false;  // Whether the fault has ended, and is kept only for `NameFault::lingers`.
+    // Whether the fault has ended. It is then kept only if it `lingers`: it still affects a name while all
+    // machines with that name are down.
+    bool is_over = false;
   };
 
   /// The combined effect of all faults on one lookup.

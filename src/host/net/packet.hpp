@@ -45,8 +45,9 @@ struct Packet {
   /// them, but its program never reads them. This lets a fault drop one message from a TCP stream.
   std::uint32_t vanished = 0;
 
-  /// Whether the packet belongs to one of Hearsay's own clients. It leaves its machine only if it is
-  /// addressed to another one, even with `loops_out`.
+  /// Whether the packet belongs to one of the clients with which Hearsay queries the servers. If it is
+  /// addressed to its own machine, it never passes through the faults, even if the programs' local packets
+  /// do.
   bool is_of_client = false;
 
   /// The broadcast or multicast address to which the packet was sent. Each machine then gets its own copy,

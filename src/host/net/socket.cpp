@@ -279,7 +279,8 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
     if (packet.is_on_loopback && !stack_.shares_host()) packet.from = Address::localhost(local_.port);
     const bool loops = options_.loops_multicast || packet.is_on_loopback;
     const bool leaves = packet.time_to_live > 0 && !packet.is_on_loopback;
-    // With `OneHost`, the other machines appear to be local, so they get the packet only if it loops back.
+    // If the machines share one localhost (`OneHost`), the program takes them all for its own machine. So the
+    // others get the packet only if multicast loops back.
     stack_.send_to_all(std::move(packet), loops, stack_.shares_host() ? loops : leaves);
   } else if (target.is_broadcast()) {
     stack_.send_to_all(std::move(packet), true, true);
@@ -414,8 +415,9 @@ void Socket::add_watcher(const std::shared_ptr<std::set<int>>& ready, int descri
   watchers_.emplace_back(ready, descriptor);
 }
 
-/// Notifies the epoll watchers, and counts an edge for `in` and for `out`. Call this after each change that
-/// may add to `events()`, even if both arguments are false.
+/// Notifies the epoll instances that watch this socket. `in` and `out` say whether it has become readable or
+/// writable, which edge-triggered epoll counts. Call this after each change that may add to `events()`, even
+/// if both arguments are false.
 void Socket::wake(bool in, bool out) {
   for (const auto& [list, descriptor] : watchers_)
     if (const std::shared_ptr<std::set<int>> ready = list.lock()) ready->insert(descriptor);

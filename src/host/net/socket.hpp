@@ -133,7 +133,8 @@ class Socket {
   };
   const Edges& edges() const { return edges_; }
 
-  /// Registers a flag that is set whenever a counter in `edges()` grows.
+  /// Registers a flag that is set whenever the socket becomes readable or writable, that is, whenever a
+  /// counter in `edges()` grows.
   void report_to(std::shared_ptr<bool> has_news) { has_news_ = std::move(has_news); }
 
   /// Registers the ready list of an epoll instance. Each change that may add to `events()` then inserts

@@ -72,8 +72,8 @@ std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
   return ports;
 }
 
-/// A connection from one of Hearsay's clients does not count, since it may have arrived in this instant,
-/// before the node could run.
+/// Looks for connections that wait for `accept`, and for unread datagrams. A connection from one of Hearsay's
+/// own clients does not count, since it may have arrived in this instant, before the node could run.
 bool Stack::has_unread_input() const {
   return std::ranges::any_of(bound_, [](const auto& each) {
     return !std::ranges::all_of(each.second->waiting_, &Connection::is_of_client) ||
@@ -157,8 +157,8 @@ Address Stack::shown(const Address& address) const {
 }
 
 /// Translates a destination that a program gave into the one to route to. The subnet's broadcast address
-/// becomes 255.255.255.255. With `OneHost`, a port on localhost becomes the address of the machine that owns
-/// the port.
+/// becomes 255.255.255.255. If the machines share one localhost (`OneHost`), a port on localhost becomes the
+/// address of the machine that owns the port.
 Address Stack::meant(Protocol protocol, const Address& to) const {
   if (address_book_.is_broadcast(to)) return Address::v4({255, 255, 255, 255}, to.port);
   if (host_ == nullptr || !is_own(to) || to.is_group_address() || find(protocol, to, {}) != nullptr)

@@ -84,9 +84,9 @@ class Stack {
   /// Frees the ports that existing connections hold, as if the machine had a new network namespace.
   void release_ports();
 
-  /// If this is set and returns false for another machine, sends and new connections to that machine fail
-  /// with ENETUNREACH. Their packets are still emitted, so that the fault which drops them counts them as
-  /// hits.
+  /// An optional test of whether another machine is reachable. If it returns false, sends and new connections
+  /// to that machine fail with ENETUNREACH. Their packets still go out through `take_packets`, so that the
+  /// fault which has removed the route drops them and counts them as hits.
   std::function<bool(std::size_t machine)> has_route;
 
   /// The server for this machine's DNS queries, which must outlive the stack. If null, there is no DNS.
@@ -122,8 +122,8 @@ class Stack {
   };
   std::vector<OpenConnection> open_connections() const;
 
-  /// Records that another machine refused the latest connection attempt to an address. `refusals()` is keyed
-  /// by that address.
+  /// Another machine's refusal of this machine's latest connection attempt to an address. `refusals()` is
+  /// keyed by that address.
   struct Refusal {
     Tick at;
     bool has_sent_since = false;  ///< Whether this machine has since sent anything but a SYN, to any machine.
@@ -163,9 +163,9 @@ class Stack {
   /// Maps the real name of each abstract Unix socket to the name that the program used.
   std::map<std::string, std::string> abstract_names;
 
-  /// Set once programs of this machine talk to each other over a Unix socket. Hearsay does not see that
-  /// traffic. So each program increments this counter after it has run, and the others then poll their
-  /// sockets again.
+  /// A counter that is set once programs of this machine talk to each other over a Unix socket. The kernel
+  /// carries that traffic, so Hearsay cannot tell whom it wakes. Instead, each program's `Supervisor`
+  /// increments the counter after the program has run, and the other programs then poll their sockets again.
   std::optional<std::uint64_t> unix_socket_activity;
 
   Remarks remarks;
@@ -178,7 +178,8 @@ class Stack {
   }
   bool shares_host() const { return host_ != nullptr; }
 
-  /// Returns `address` as programs see it. With `OneHost`, each machine's address shows as 127.0.0.1.
+  /// Returns `address` as programs see it. If the machines share one localhost (see `share`), each machine's
+  /// address shows as 127.0.0.1.
   Address shown(const Address& address) const;
 
   std::size_t machine() const { return machine_; }

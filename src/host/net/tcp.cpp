@@ -277,7 +277,8 @@ void Tcp::probe(Tick now) {
   send_what_is_due(now, true);
   if (!recovery_.is_empty()) return;
   const bool is_window_full = sender_.unsent() > 0;
-  if (is_window_full && is_orphan_ &&  // An orphan gives up even if the peer answers its probes.
+  // A connection whose socket the program has closed gives up even if the peer answers its probes.
+  if (is_window_full && is_orphan_ &&
       backed_off(recovery_.round_trip().timeout(), window_probes_) == RoundTrip::kMaxTimeout)
     return fail(ETIMEDOUT);
   const bool is_overdue =

@@ -98,8 +98,9 @@ void TcpReceiver::set_quick(bool is_quick, Tick now) {
   acknowledge_if_read(now);
 }
 
-/// The program sent no reply in time to carry the acknowledgement. So leave the interactive mode, or else
-/// double the delay.
+/// Handles the expiry of the delayed acknowledgement timer: the program sent no reply in time to carry the
+/// acknowledgement. If quick replies were expected (`is_interactive_`), they no longer are. Otherwise the
+/// delay doubles.
 void TcpReceiver::expire(const RoundTrip& round_trip) {
   delay_ = std::exchange(is_interactive_, false) ? kMinDelay : std::min(2 * delay_, round_trip.timeout());
 }

@@ -68,7 +68,9 @@ class TcpReceiver {
   std::map<std::uint64_t, Packet> early_;
   bool is_finished_ = false;
 
-  // The content of the next acknowledgement (the first two fields), and of the last one (the other two).
+  // `echo_` and `has_duplicate_` are the timestamp to echo and the D-SACK flag for the next acknowledgement.
+  // `acknowledged_` and `offered_end_` are the acknowledgement number and the end of the window in the last
+  // one.
   Tick echo_ = 0;
   bool has_duplicate_ = false;
   std::uint64_t acknowledged_ = 0;

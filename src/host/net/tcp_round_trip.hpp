@@ -29,9 +29,9 @@ class RoundTrip {
     if (earlier > smoothed_) timeout_ = std::min(earlier + std::max(2 * earlier, kMinTimeout), kMaxTimeout);
   }
 
-  /// Adds a round-trip sample. Unlike the RFC, Linux applies the minimum to the variance margin, and not to
-  /// the whole timeout. A sample below the average hardly widens the margin, and the margin narrows only at
-  /// the end of a round trip (`ends_round`).
+  /// Adds a round-trip sample. The timeout is the smoothed time plus a margin for its variance. Unlike the
+  /// RFC, Linux applies `kMinTimeout` to that margin, and not to the whole timeout. A sample below the
+  /// average hardly widens the margin, and the margin narrows only at the end of a round trip (`ends_round`).
   void measure(Duration sample, bool ends_round) {
     shortest_ = std::min(shortest_, sample);
     if (is_known()) {

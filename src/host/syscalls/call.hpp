@@ -54,7 +54,8 @@ class Syscall {
   std::uint64_t pending_signals() const;
 
   /// Completes the call immediately if `wait.attempt` succeeds. Otherwise the call blocks for at most
-  /// `timeout`. A timeout of 0 counts as a poll: see `polled`.
+  /// `timeout`. With a timeout of 0, the thread is polling, and `polled` throttles it if it does so in a
+  /// loop.
   SyscallResult wait_for(SyscallWait wait, Nanos timeout) const;
 
   /// Accounts for one poll, and throttles a thread that busy-waits by polling or by reading the clock in a

@@ -150,8 +150,8 @@ SyscallResult on_resize(Syscall& call) {
   return SyscallResult::go_on();
 }
 
-/// Only shared mappings are trapped. Any mapping of a descriptor that is open for writing counts as a write
-/// for the page cache, since `mprotect` may make it writable later.
+/// Handles `mmap`, which is intercepted only with MAP_SHARED. The model of the page cache treats any mapping
+/// of a descriptor that is open for writing as a write, since `mprotect` may make the mapping writable later.
 SyscallResult on_mmap(Syscall& call) {
   const int descriptor = call.integer(4);
   if ((call.integer(3) & MAP_ANONYMOUS) != 0) return SyscallResult::go_on();

@@ -93,7 +93,8 @@ void check_change_is_supported(const Syscall& call, const fs::path& seen, Change
   if (!place) return;
   if (!has_free_space(directory.of_run(), 1, true)) refuse_full_disk(disk, seen);
   if (directory.area_of(seen) != Area::layer) return;
-  // Docker's overlay has stale mappings, too, so they are not refused in an image.
+  // The first write copies the file, and existing mappings keep showing the original. That is not refused in
+  // a container image, since the same happens under Docker.
   if ((change == Change::opens || change == Change::writes) && !directory.is_in_image() &&
       !is_taken(*place) && is_taken(seen))
     check_users_of_original(call, seen);

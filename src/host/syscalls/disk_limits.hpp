@@ -21,8 +21,9 @@ void check_space_to_write(const Syscall& call, int descriptor, std::uint64_t byt
 /// path `seen`.
 void check_change_is_supported(const Syscall& call, const std::filesystem::path& seen, Change change);
 
-/// Checks that a shared mapping of `descriptor` would show later writes. Call this before the mapping is
-/// made.
+/// Checks that a shared mapping of `descriptor` would show later writes to the file. It would not if the
+/// overlay has copied the file since it was opened, because the descriptor still refers to the original. Call
+/// this before the mapping is made.
 void check_mapping_is_supported(const Syscall& call, int descriptor);
 
 }  // namespace hearsay::host

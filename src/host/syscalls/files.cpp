@@ -65,9 +65,10 @@ std::string text_of_uuid(const RandomBlock& bits) {
                      0x8000 | bits[2] >> 18, bits[2] & 0xffff, bits[3]);
 }
 
-/// Preserves the assertions of earlier processes. Most SDKs truncate the assertion file when their program
-/// starts. So before such an `open`, the file is renamed with a numeric suffix, and a process that has it
-/// open keeps writing to it.
+/// Call this before an `open` of `path`. It preserves what earlier processes wrote to the file in which the
+/// node's programs report their assertions to Hearsay. Most assertion SDKs truncate that file when their
+/// program starts. So before such an `open`, the file is renamed with a numeric suffix, and a process that
+/// has it open keeps writing to it.
 void keep_assertions(Machine& machine, const std::string& path, int flags) {
   const bool empties = (flags & O_TRUNC) != 0 || (flags & (O_ACCMODE | O_APPEND)) == O_RDWR;
   if (!path.starts_with(machine.directory) || path != assertions_of(machine.directory)) return;
@@ -78,7 +79,8 @@ void keep_assertions(Machine& machine, const std::string& path, int flags) {
 }
 
 /// Opens /proc/ID/… on behalf of a program. Below /proc/ID/root or /proc/ID/cwd, symbolic links are resolved
-/// within the root of that process. In Hearsay's root, they would bypass the node's private paths.
+/// within the root of that process. In Hearsay's root, they would lead to real files instead of those that
+/// are mounted for the node.
 Descriptor open_in_proc(const std::string& path, int flags) {
   const std::string process = path.substr(0, path.find('/', sizeof "/proc"));
   for (const std::string& top : {process + "/root", process + "/cwd"}) {

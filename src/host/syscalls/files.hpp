@@ -73,14 +73,17 @@ struct OpenRequest {
 };
 std::optional<OpenRequest> opening_of(const Syscall& call);
 
-/// Records the socket file that the previous call has bound, if any. Call this before each handler.
+/// If the node's previous system call has bound a Unix socket to a path, records that socket as the node's
+/// own, so that the node may connect to it. Call this before handling each system call.
 void note_bound_socket(Machine& machine);
 
-/// The default `SyscallWait::attempt` for reads: it passes the call to the kernel once its file is readable.
+/// The default callback that retries a blocked read (`SyscallWait::attempt`). It passes the call to the
+/// kernel once its file is readable, and returns nothing until then.
 std::optional<SyscallResult> go_on_if_readable(Syscall& call);
 
-/// Reserves the descriptor `kEpollOfGo` if the program will need it. Call this at a program's first trapped
-/// call: once a process has threads, the kernel stalls for about 10 ms whenever its descriptor table grows.
+/// For a Go program on a virtual network, reserves the high descriptor number `kEpollOfGo` for its epoll
+/// instance (see go_runtime.hpp). Call this at a program's first intercepted call: once a process has
+/// threads, the kernel takes about 10 ms whenever its descriptor table grows.
 void reserve_epoll_descriptor(const Syscall& call);
 
 }  // namespace hearsay::host

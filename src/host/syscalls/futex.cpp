@@ -105,8 +105,9 @@ SyscallResult change_and_wake_futex(Syscall& call) {
                              (passes[test] ? wake_futex(call, call.argument(4), call.integer(3)) : 0));
 }
 
-/// Priority-inheritance futexes are passed to the kernel. If a thread blocks on one, the watchdog throws
-/// `NotVirtual`.
+/// Handles `futex`. Waits, wakes and requeues are emulated. Priority-inheritance futexes are passed to the
+/// kernel. If a thread blocks on one, watchdog.cpp notices it and throws `NotVirtual`, since the program
+/// cannot run in virtual time.
 SyscallResult on_futex(Syscall& call) {
   switch (futex_operation(call.thread.call.data)) {
     case FUTEX_WAIT:

@@ -14,13 +14,17 @@
 namespace hearsay::host {
 namespace {
 
-constexpr pid_t kFirstAlias = 5'000'000;  // Above all real ids, which Linux limits to 2^22.
+// An alias is a made-up process id that `getpid` returns instead of the kernel's. Random aliases lie above
+// all real ids, which Linux limits to 2^22.
+constexpr pid_t kFirstAlias = 5'000'000;
 constexpr std::uint32_t kAliases = kAliasOfHearsay - kFirstAlias;
 constexpr pid_t kNoProcess = kAliasOfHearsay + 1;
 
-/// The C library uses internal signals, for example to cancel threads. Their handlers ignore a signal unless
-/// its sender equals `getpid()`. If Hearsay sent such a signal for the process, the next `getpid` therefore
-/// returns Hearsay's id as the sender shows it. From outside a PID namespace, that is 0.
+/// Handles `getpid`, which normally returns `Process::shown_id`. There is one exception. The C library uses
+/// internal signals, for example to cancel threads, and their handlers ignore a signal unless its sender
+/// equals `getpid()`. So after Hearsay has sent such a signal on behalf of the process, the thread's next
+/// `getpid` returns the sender id in that signal: Hearsay's id, or 0 if Hearsay is outside the node's PID
+/// namespace.
 SyscallResult on_getpid(Syscall& call) {
   if (!std::exchange(call.thread.asks_for_sender, false)) return SyscallResult::give(call.process.shown_id);
   return SyscallResult::give(call.machine.process_table != nullptr ? 0 : getpid());
@@ -44,7 +48,8 @@ SyscallResult on_call_about_process(Syscall& call) {
   return syscall_result_of(syscall(call.number(), process));
 }
 
-/// With an alias, the call succeeds without effect, since a node already leads its own process group.
+/// Handles `setpgid`. If an argument is an alias, which the kernel does not know, the call succeeds without
+/// effect, since a node already leads its own process group.
 SyscallResult on_setpgid(Syscall& call) {
   return is_alias(call.machine, call.integer(0)) || is_alias(call.machine, call.integer(1))
              ? SyscallResult::give(0)
@@ -71,9 +76,11 @@ SyscallResult on_prlimit(Syscall& call) {
 
 }  // namespace
 
-/// Without `Machine::defers_signals`, no random alias is given: a signal that Hearsay sends on behalf of a
-/// thread could interrupt the very call that requested it. The random number is drawn even with a process
-/// table, so that the program's later random numbers do not depend on the real machine.
+/// Gives a container's first process the alias 1, and gives other programs a random alias if the machine has
+/// no PID namespace. Hearsay must send the signals that name an alias. So there is no random alias if the
+/// kernel lets a signal interrupt an intercepted call (`!defers_signals`), since it could interrupt the very
+/// call that requested it. The random number is drawn even with a PID namespace, so that the program's later
+/// random numbers do not depend on whether the real machine allows one.
 void give_alias(const Machine& machine, Process& process) {
   if (std::exchange(process.has_run_program, true)) return;
   if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0) {

@@ -26,11 +26,13 @@ inline constexpr pid_t kAliasOfHearsay = 1'005'000'000;
 /// only forked keeps its local id, by which its parent knows it.
 void give_alias(const Machine& machine, Process& process);
 
-/// Returns the processes of `machine`. For a client command, they include those of its server.
+/// Returns the processes of `machine`. If it runs a command with which Hearsay queries a server, they include
+/// the processes of that server.
 std::vector<Process*> processes_of_node(const Machine& machine);
 
-/// `real_id` converts an alias or a local id to the real id. For an id that is not in the process table, it
-/// returns one that no process has. In both functions, a negative id names a process group.
+/// `is_alias` returns whether `id` is an alias. `real_id` converts an alias or a local id to the real id. For
+/// an id that is not in the machine's PID namespace, it returns one that no process has. In both functions, a
+/// negative id names a process group.
 bool is_alias(const Machine& machine, pid_t id);
 pid_t real_id(const Machine& machine, pid_t id);
 
@@ -42,7 +44,8 @@ pid_t local_id_of(const Machine& machine, pid_t real);
 std::string real_path(const Machine& machine, const std::string& path);
 
 /// Call this when Hearsay sends a signal to a thread on behalf of the thread's own process. `thread` is a
-/// real id. See `on_getpid` for the reason.
+/// real id. The C library ignores its internal signals unless their sender equals `getpid()`, so the thread's
+/// next `getpid` must then return Hearsay's id.
 void note_sender(Machine& machine, pid_t thread, int signal);
 
 }  // namespace hearsay::host

@@ -104,8 +104,8 @@ bool is_lock_taken(const Syscall& call) {
        .last = range.l_len == 0 ? kEndOfFile : range.l_start + (std::max<off_t>(range.l_len, 0) - 1)});
 }
 
-/// Blocks the call until the lock is free. It also retries every 50 ms, since a client command may hold the
-/// lock, and nothing notifies the server when that command releases it.
+/// Blocks the call until the lock is free. It also retries every 50 ms: the lock may be held by a command
+/// that Hearsay runs to query the server, and nothing wakes the server when that command releases it.
 SyscallResult wait_for_lock(Syscall& call) {
   return SyscallResult::wait({.until = call.after(50 * kNanosInMillisecond),
                               .attempt =
@@ -128,8 +128,9 @@ SyscallResult on_get_object(Syscall& call) {
 
 }  // namespace
 
-/// A lock on a real or shared file is left to the kernel. Another run may hold it, and releases it in real
-/// time.
+/// Handles a call that locks a file. For the node's own files, it waits in virtual time until the lock is
+/// free. A lock on a file of the real machine is left to the kernel, since another run may hold it, and
+/// releases it in real time.
 SyscallResult on_lock(Syscall& call) {
   const bool is_flock = call.number() == SYS_flock;
   if (const Disk* const disk = call.machine.disk) {

@@ -55,7 +55,8 @@ void add_open_files(const Machine& machine, Process& process, const fs::path& mo
   }
 }
 
-/// Sets `File::moved` for open files after an emulated rename, since /proc no longer shows their paths.
+/// After Hearsay has emulated a rename to `moved_to`, stores a descriptor of each open file's new location in
+/// `File::moved`, since /proc no longer shows the paths of those files.
 void follow(const Syscall& call, const OpenFiles& files, const fs::path& moved_to) {
   for (const auto& [file, below] : files)
     if (Descriptor handle(open(place_of(call.machine, call.process.id(), moved_to.native() + below).c_str(),
@@ -64,9 +65,9 @@ void follow(const Syscall& call, const OpenFiles& files, const fs::path& moved_t
       file->moved = std::make_shared<const Descriptor>(std::move(handle));
 }
 
-/// Links a file from O_TMPFILE, which has only a descriptor and its link in /proc, but no name for `Mover` to
-/// link from. The file gets a temporary name in the directory where it was created, until the real link is
-/// made.
+/// Emulates `linkat` for a file from O_TMPFILE. `Mover`, which emulates links across mounts, needs a source
+/// path, but such a file has only a descriptor. So the file gets a temporary name in the directory where it
+/// was created, until the requested link is made.
 SyscallResult give_first_name(const Syscall& call, const Mover& mover, const NamedPath& from,
                               const fs::path& next) {
   const std::optional<int> descriptor = from.text.empty() ? from.directory
@@ -88,8 +89,8 @@ SyscallResult give_first_name(const Syscall& call, const Mover& mover, const Nam
   return SyscallResult::give(-error);
 }
 
-/// Emulates the rename or link with a `Mover` if the kernel would refuse it. Otherwise passes the call to the
-/// kernel.
+/// Performs the rename or link with a `Mover`, outside the node's mounts, if the kernel would refuse it only
+/// because of those mounts. Otherwise passes the call to the kernel.
 SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const NamedPath& to,
                             Mover::Mode mode) {
   if (call.machine.disk == nullptr) return SyscallResult::go_on();

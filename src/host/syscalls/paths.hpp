@@ -35,7 +35,8 @@ NamedPath named_path(const Syscall& call, int directory_argument, int path_argum
 /// Returns /proc/PID/root, below which Hearsay sees the file system as the process does.
 std::string root_of(pid_t process);
 
-/// Returns the current path of the file behind `descriptor`, taking emulated renames into account.
+/// Returns the current path of the file behind `descriptor`. It is correct even after a rename across mounts,
+/// which Hearsay emulates and /proc does not show.
 std::filesystem::path path_of_descriptor(const Machine& machine, const Process& process, int descriptor);
 
 /// Returns the descriptors of `process` that refer to the file with the canonical path `seen`.
@@ -49,8 +50,9 @@ std::optional<std::filesystem::path> seen_path(const Syscall& call, const NamedP
 /// path.
 std::filesystem::path absolute_path(const Syscall& call, const NamedPath& path);
 
-/// Return the path at which Hearsay finds a node's file: `place_of` for the canonical path `seen`, and
-/// `place_at` for a descriptor. That is the file's backing path on the node's disk, if it has one.
+/// Return the real path at which Hearsay can open a node's file: `place_of` for the canonical path `seen`
+/// that the node uses, and `place_at` for a descriptor. For a file on the node's own disk, that is where
+/// Hearsay stores it.
 std::filesystem::path place_of(const Machine& machine, pid_t process, const std::filesystem::path& seen);
 std::filesystem::path place_at(const Syscall& call, int descriptor);
 

@@ -54,9 +54,9 @@ bool lets_signal_in(const Syscall& call) {
   return mask != 0 && (call.pending_signals() & ~call.process.at<std::uint64_t>(mask)) != 0;
 }
 
-/// Passes the call to the kernel, since only the kernel can change the mask and deliver the signal. It
-/// delivers the signal only if no file is ready, so the virtual sockets among `descriptors` are made to
-/// appear not ready.
+/// Passes a poll whose signal mask unblocks a pending signal to the kernel, since only the kernel can change
+/// the mask and deliver the signal. It delivers the signal only if no file is ready, so the virtual sockets
+/// among `descriptors` are made to appear not ready.
 SyscallResult go_on_to_signal(const Syscall& call, const std::vector<int>& descriptors) {
   for (const int descriptor : descriptors)
     if (const std::shared_ptr<File> socket = virtual_socket(call, descriptor)) appear_idle(*socket);
@@ -222,8 +222,8 @@ std::optional<SyscallResult> try_epoll(Syscall& call) {
   return go_on_if_readable(call);
 }
 
-/// Go rounds its timeout down, wakes too early, and then waits another millisecond. Adding that millisecond
-/// to its timeout saves the first wake-up.
+/// Handles `epoll_wait` and its variants. A Go program's timeout is extended by a millisecond. Go rounds its
+/// timeout down, wakes too early, and then waits another millisecond, so this saves one wake-up.
 SyscallResult on_epoll_wait(Syscall& call) {
   Nanos timeout =
       call.number() == SYS_epoll_pwait2 ? timeout_in_timespec(call, 3) : timeout_in_milliseconds(call, 3);

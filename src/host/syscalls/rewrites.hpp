@@ -1,6 +1,6 @@
 #pragma once
 
-// Keeps client commands from reading half-written files.
+// Keeps client commands, which Hearsay runs to query a server, from reading half-written files.
 //
 // Many servers rewrite a status file in place: they truncate it, and write it again. A command that read the
 // file in between would suggest that the node has lost its data. So a client command waits before it opens a

@@ -60,7 +60,8 @@ pid_t process_of_descriptor(const Syscall& call) {
   return parse_number<pid_t>(path.filename().native()).value_or(0);
 }
 
-/// Sends a signal to a process that the call names by its alias.
+/// Sends the signal on behalf of the caller, which has named `process` by an alias: a made-up id that Hearsay
+/// returns from `getpid`, and that the kernel does not know.
 SyscallResult signal_on_behalf(Syscall& call, pid_t process) {
   if (call.number() == SYS_kill) return syscall_result_of(kill(process, call.integer(1)));
   if (call.number() == SYS_rt_sigqueueinfo) {
@@ -100,8 +101,8 @@ SyscallResult on_kill(Syscall& call) {
 
 SyscallResult on_pause(Syscall& call) { return call.wait_for({}, kForever); }
 
-/// `sigsuspend` installs its own mask, so `Thread::has_signal` does not say when it ends. The pending signals
-/// are compared with that mask instead.
+/// Blocks a `sigsuspend` until a signal is pending that the call's mask does not block. `Thread::has_signal`
+/// cannot be used for that, since it is based on the thread's usual mask.
 SyscallResult on_sigsuspend(Syscall& asked) {
   const auto attempt = [](Syscall& call) -> std::optional<SyscallResult> {
     if ((call.pending_signals() & ~call.get<std::uint64_t>(0)) == 0) return {};

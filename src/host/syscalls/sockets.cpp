@@ -106,8 +106,9 @@ SyscallResult bind_free_port(const Syscall& call) {
   return syscall_result_of(bind(file->ours.number(), reinterpret_cast<sockaddr*>(&address), size));
 }
 
-/// Records the names that the node binds as its own. A name that is already in use is not recorded, since the
-/// `bind` will fail and the name still belongs to another program.
+/// Handles `bind`. Records the name of a Unix socket as the node's own, so that `reach` lets the node connect
+/// to it. A name that is already in use is not recorded, since the `bind` will fail and the name still
+/// belongs to another program.
 SyscallResult on_bind(Syscall& call) {
   const std::string local = local_address(call, call.argument(1), call.argument(2));
   if (local.starts_with('\0')) {

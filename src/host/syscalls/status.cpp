@@ -48,8 +48,9 @@ bool is_source_of_cache(const Syscall& call, const std::filesystem::path& seen) 
           is_taken(root_of(call.process.id()) + (seen.parent_path() / "__pycache__").native()));
 }
 
-/// Reports the device and inode of the backing file, for a file with several hard links. An overlay reports
-/// its own device, but all names of a file must show the same inode, on whichever mount they are.
+/// For a file with several hard links, sets the device and inode in `is` to those of `place`, the real path
+/// where Hearsay stores the file. An overlay reports its own device, but all names of a file must show the
+/// same inode, on whichever mount they are.
 void show_inode_of_place(const std::filesystem::path& place, struct statx& is) {
   struct stat own = {};
   if (!S_ISREG(is.stx_mode) || is.stx_nlink < 2 || lstat(place.c_str(), &own) != 0) return;
@@ -77,7 +78,8 @@ std::optional<struct statx> own_status(const Syscall& call, const NamedPath& nam
   const bool is_recent = disk.times().is_recent(is);
   const auto place = is_recent && seen.is_absolute() ? disk.directory().place_on_disk(seen) : std::nullopt;
   const FileTimes::Times* own = place ? disk.times().of(*place, false) : nullptr;
-  // Fall back on the inode that the process sees.
+  // No timestamps were found by the path where Hearsay stores the file, so look them up by the inode that the
+  // process sees.
   if (own == nullptr && is_recent) own = disk.times().find(identity_in(is));
   if (own == nullptr && (!seen.is_absolute() || S_ISCHR(is.stx_mode) || is_source_of_cache(call, seen)))
     return {};

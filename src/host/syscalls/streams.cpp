@@ -94,8 +94,9 @@ void note_output(Syscall& call, std::string_view bytes, bool is_relayed) {
     machine.traces.add(call.thread.id, call.thread.printing, machine.now, bytes, is_relayed);
 }
 
-/// Whether the call writes standard output or error that is redirected to a wrapper or a file, or was
-/// reopened by name. Output that the user sends to /dev/null does not count, since it is not evidence.
+/// Whether the call writes log output that does not go directly to Hearsay: standard output or error that is
+/// redirected to a wrapper or a file, or was reopened by name. Such output is recorded, too, to explain
+/// crashes. Output that the user sends to /dev/null does not count.
 bool writes_output_elsewhere(Syscall& call) {
   const int number = call.integer(0);
   const std::shared_ptr<File> file = call.file(number);

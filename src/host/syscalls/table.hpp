@@ -1,7 +1,7 @@
 #pragma once
 
-// The table of trapped system calls. Each file in this directory has the handlers for one family of calls,
-// and their rows of the table.
+// The table of the system calls that the seccomp filter traps, so that Hearsay handles them. Each file in
+// this directory has the handlers for one family of calls, and their rows of the table.
 
 #include <cstddef>
 #include <cstdint>
@@ -28,13 +28,15 @@ struct TrapCondition {
 /// How a call on files is scheduled.
 ///
 /// The disk model must see these calls, but they never block. So most are *immediate*: they are completed
-/// without a chance of preemption, and do not count as work of the node. The values are:
+/// without a chance of preemption, and do not count as work of the node. `Machine::traps_files` turns that
+/// off for some of them, so that a node can be preempted or frozen there. The values are:
 ///
-/// - `none`: not a call on files.
-/// - `immediate`: always immediate.
-/// - `inspects`: immediate, except with `Machine::traps_files` on a virtual network.
-/// - `changes`: immediate, except with `Machine::traps_files`.
-/// - `names`: like `changes`, but never immediate on a virtual network, since the new name may be a socket's.
+///  - `none`: not a call on files.
+///  - `immediate`: always immediate.
+///  - `inspects`: immediate, except with `traps_files` on a virtual network.
+///  - `changes`: immediate, except with `traps_files`.
+///  - `names`: a rename or a link. Like `changes`, but never immediate on a virtual network, since the new
+///    name may be a socket's.
 enum class OnFiles : std::uint8_t { none, immediate, inspects, changes, names };
 
 /// One row of the table: a system call, when it is trapped, and its handler.
@@ -45,7 +47,7 @@ struct TrappedCall {
   SyscallResult (*handle)(Syscall& call);
   TrapCondition when = {};
   /// Whether the call writes. Without a virtual network, a write to standard output or error is trapped only
-  /// with `Traps::output`.
+  /// if the filter was asked to (`SeccompFilter::Traps::output`).
   bool is_write = false;
 
   /// Pairs of an argument's index and a value. If all of them match, the call returns 0 without being
@@ -78,7 +80,8 @@ bool is_immediate(const Machine& machine, const TrappedCall& row, const seccomp_
 /// Runs the handler that the call has on a node without a virtual network.
 SyscallResult handle_without_network(Syscall& call);
 
-/// Count the trapped calls of all nodes in this Hearsay process, for the benchmark.
+/// Count the trapped calls of all nodes in this Hearsay process, by system call number. tools/bench reports
+/// these counts.
 void count_call(int number);
 std::uint64_t count_of_call(int number);
 

@@ -78,9 +78,10 @@ bool is_terminal_query(int request) {
   return std::ranges::contains(kTerminalQueries, static_cast<std::uint32_t>(request));
 }
 
-/// Handles the terminal queries of `ioctl`. musl chooses its buffering by asking for the window size, so that
-/// query succeeds. Programs ask for the attributes to choose colours and formats, so they get the true
-/// result. Only the first such query of Ruby or Perl, which chooses the buffering, is faked.
+/// Handles the `ioctl` requests for a terminal's window size and attributes. musl buffers by line if the size
+/// request succeeds, so Hearsay fakes a success. Programs ask for the attributes to choose colours and
+/// formats, so they get the true result. The exception is the first such request of Ruby or Perl, which
+/// chooses their buffering, and is faked, too.
 SyscallResult on_terminal(Syscall& call) {
   constexpr std::size_t kBytesOfAttributes = 36;
   const int descriptor = call.integer(0);

@@ -1,8 +1,8 @@
 #pragma once
 
 // Makes programs flush their output after each line. Most libraries buffer output unless it goes to a
-// terminal, and a kill or the end of the run would lose that buffer. So a server's log and the assertion file
-// appear to be terminals, but only as far as is needed for line buffering.
+// terminal, and a kill or the end of the run would lose that buffer. So a server's log, and the file in which
+// it reports its assertions, appear to be terminals, but only as far as is needed for line buffering.
 
 #include <sys/ioctl.h>
 #include <sys/stat.h>

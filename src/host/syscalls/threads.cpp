@@ -62,8 +62,8 @@ SyscallResult on_ptrace(Syscall& call) {
   return SyscallResult::give(-EPERM);
 }
 
-/// Returns the local id of the child that the call waits for. A value below -1 names a process group, and 0
-/// or -1 means any child.
+/// Returns the id, in the node's PID namespace, of the child that the call waits for. A value below -1 names
+/// a process group, and 0 or -1 means any child.
 pid_t awaited_child(const Syscall& call) {
   constexpr int kByDescriptor = 3;  // P_PIDFD
   if (call.number() == SYS_wait4) return call.integer(0);
@@ -78,8 +78,8 @@ SyscallResult on_wait(Syscall& call) {
                        (options_of_wait(call) & WNOHANG) != 0 ? 0 : kForever);
 }
 
-/// Reports a fixed number of CPUs, so that runs do not depend on the real machine. It is one, except for Go,
-/// so that runtimes do not start more threads than can run.
+/// Reports a constant number of CPUs, so that runs do not depend on the real machine. It is one, since a
+/// node's threads run one at a time and more of them would not help. Go may get more: see `processors_of_go`.
 SyscallResult on_sched_getaffinity(Syscall& call) {
   const int count = call.process.is_go ? processors_of_go(call.machine) : 1;
   const std::uint64_t processors = (std::uint64_t{1} << count) - 1;

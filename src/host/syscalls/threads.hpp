@@ -10,8 +10,8 @@ namespace hearsay::host {
 
 int options_of_wait(const Syscall& call);
 
-/// Passes the call to the kernel, unless it would block. Returns nothing if it has children to wait for, and
-/// none of them is in `Machine::ended`.
+/// Passes a `wait4` or `waitid` to the kernel, unless it would block. Returns nothing if the caller has
+/// children to wait for, and none of them has ended according to `Machine::ended`.
 std::optional<SyscallResult> go_on_if_child_ended(Syscall& call);
 
 /// Completes a call with WNOHANG that has found no ended child.

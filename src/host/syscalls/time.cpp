@@ -89,7 +89,9 @@ SyscallResult on_sysinfo(Syscall& asked) {
   });
 }
 
-/// Besides programs, the patched vDSO calls `sched_yield`, after each batch of `kReadsToYield` clock reads.
+/// Handles `sched_yield`. The call may also come from the code with which Hearsay replaces the vDSO's clock
+/// functions. That code yields after every `kReadsToYield` clock reads, so that a thread which spins on the
+/// clock can be made to sleep.
 SyscallResult on_sched_yield(Syscall& call) {
   const bool reads_clock = call.process.is_in_vdso(call.thread.call.data.instruction_pointer);
   const Nanos pause = reads_clock ? pause_after_reads(call, kReadsToYield) : 0;

@@ -31,9 +31,10 @@ void add_permissions(const std::filesystem::path& directory, mode_t bits) {
     chmod(handle.path().c_str(), (status_of_file(handle.path()).st_mode & ALLPERMS) | bits);
 }
 
-/// Gives a node that switches from root to `user` access to its files. The run's directory is private to
-/// root, so other users are allowed to traverse it, and to write to the node's TMPDIR as to /tmp. If a parent
-/// directory belongs to the person who runs Hearsay, it is opened only in the node's overlay.
+/// Gives a node that switches from root to `user` access to its files. Only root may enter the run's
+/// temporary directory, so this lets other users traverse it, and write to the node's TMPDIR as to /tmp. They
+/// must also traverse its parents. If such a parent belongs to the person who runs Hearsay, its mode is
+/// changed only in the node's overlay, and not on the real machine.
 void admit_other_user(const Syscall& call, uid_t user) {
   constexpr mode_t kSearch = S_IXGRP | S_IXOTH;
   Disk& disk = *call.machine.disk;

@@ -80,9 +80,11 @@ struct statx status_of_hosts(const net::Stack& stack) {
   return about;
 }
 
+/// Returns the emulated content of the file `path`, or nothing if the real file should be used.
+///
 /// resolv.conf has "search ." for a host name with a domain, since resolvers would otherwise also try each
-/// name in that domain. nsswitch.conf lists only DNS, so that the name server sees which names a program
-/// needs. If glibc fell back on /etc/hosts, it would report a timeout as an unknown name.
+/// name in that domain. nsswitch.conf lists only DNS, so that Hearsay's name server sees which names a
+/// program needs. If glibc fell back on /etc/hosts, it would report a timeout as an unknown name.
 std::optional<std::string> text_of_machine(const Syscall& call, const std::string& path, int flags) {
   if (path == "/etc/hosts") return text_of_hosts(*call.machine.network, flags);
   if (path == "/etc/resolv.conf")

@@ -34,12 +34,13 @@ void appear_idle(const File& socket);
 /// with an abstract name.
 SyscallResult handle_other_file(Syscall& call);
 
-/// If `address` is the real name of an abstract Unix socket of this machine, replaces it with the name that
-/// the program used. Returns whether it did.
+/// Hearsay binds an abstract Unix socket under a different, "real" name that is unique to its simulated
+/// machine. If `address` is such a name, this replaces it with the name that the program used. Returns
+/// whether it did.
 bool show_abstract_name(const Syscall& call, sockaddr_storage& address, socklen_t& size);
 
-/// A `SyscallWait::attempt` for a receive on a kernel socket. If the sender has an abstract name, it reports
-/// the name that the program used, and not the real one.
+/// Tries to complete a blocked receive on a kernel socket, and returns nothing if it must keep waiting. If
+/// the sender has an abstract name, it reports the name that the program used, and not the real one.
 std::optional<SyscallResult> receive_from_abstract_name(Syscall& call);
 
 /// Adapts `kHandle` into a handler. It is called if the first argument is a virtual socket, and
@@ -51,8 +52,8 @@ SyscallResult for_socket(Syscall& call) {
   return file ? kHandle(call, *file) : handle_other_file(call);
 }
 
-/// Adapts `kAttempt` into a `SyscallWait::attempt`. The call fails with EBADF if another thread has closed
-/// the socket in the meantime.
+/// Adapts `kAttempt` into the callback that retries a blocked call (`SyscallWait::attempt`). The call fails
+/// with EBADF if another thread has closed the socket in the meantime.
 template <std::optional<SyscallResult> (*kAttempt)(Syscall&, File&)>
 std::optional<SyscallResult> attempt_on_socket(Syscall& call) {
   const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
@@ -60,8 +61,8 @@ std::optional<SyscallResult> attempt_on_socket(Syscall& call) {
 }
 
 /// Blocks a call on a virtual socket until `attempt` completes it, or the socket's timeout expires. `timeout`
-/// names that option: SO_RCVTIMEO or SO_SNDTIMEO. A call that ends early after a partial transfer returns
-/// `Thread::moved`.
+/// names that option: SO_RCVTIMEO or SO_SNDTIMEO. If a timeout or a signal ends the call after a partial
+/// transfer, the call returns the amount transferred so far (`Thread::moved`).
 SyscallResult wait_on_socket(Syscall& call, const File& file, int timeout,
                              std::optional<SyscallResult> (*attempt)(Syscall&), bool may_wait = true);
 

@@ -136,15 +136,17 @@ std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor) {
   return file && file->is<VirtualSocket>() ? file : nullptr;
 }
 
-/// The placeholder is an unconnected socket, which always polls as ready. So this turns it into a listener
-/// without connections, which never does.
+/// Makes a virtual socket appear not ready to the kernel's own `poll`. In its place, the process holds an
+/// unconnected Unix socket, which always polls as ready. This turns that socket into a listener without
+/// connections, which never does.
 void appear_idle(const File& socket) {
   const sockaddr any_name = {AF_UNIX, {}};
   if (bind(socket.ours.number(), &any_name, sizeof any_name.sa_family) == 0) listen(socket.ours.number(), 0);
 }
 
-/// A call without a timeout gets ERESTARTSYS. The kernel then restarts it or returns EINTR, depending on the
-/// signal handler's SA_RESTART.
+/// Returns the errno for a blocked socket call that a signal interrupts. A call with a timeout gets EINTR.
+/// One without gets ERESTARTSYS: the kernel then restarts it or returns EINTR, depending on the signal
+/// handler's SA_RESTART.
 int error_at_signal(const Syscall& call) {
   constexpr int kRestart = 512;
   return call.thread.wait.until == kForever ? kRestart : EINTR;

@@ -119,8 +119,9 @@ SyscallResult name_unix_socket(Syscall& call, const File& file) {
   return SyscallResult::give(0);
 }
 
-/// Records the sockets that a `sendmsg` passes with SCM_RIGHTS. For a virtual socket, the kernel passes only
-/// the placeholder, so the host must keep the socket open until the receiver has it.
+/// Records the sockets that a `sendmsg` passes with SCM_RIGHTS. For a socket of the virtual network, the
+/// process holds only a dummy descriptor, and that is all that the kernel passes. So the host must keep the
+/// emulated socket open until the receiver has it.
 void note_passed_files(Syscall& call, const msghdr& header) {
   constexpr std::size_t kMax = 4'096;
   std::string control(std::min(header.msg_controllen, kMax), '\0');

@@ -54,8 +54,9 @@ void note_reported(EpollFile::Watch& watch) {
   }
 }
 
-/// A nested epoll instance is watched twice: by the host for its virtual sockets, and by the kernel for other
-/// files. Deeper nesting could form a cycle, so it is left to the kernel alone.
+/// Handles `epoll_ctl`. The host watches virtual sockets, and the kernel watches all other files. An epoll
+/// instance that is added to another one may contain either kind, so both watch it. Deeper nesting could form
+/// a cycle, so it is left to the kernel alone.
 SyscallResult on_epoll_ctl(Syscall& call) {
   const std::shared_ptr<File> outer = call.process.files.known(call.integer(0));
   const std::shared_ptr<File> file = call.process.files.known(call.integer(2));
