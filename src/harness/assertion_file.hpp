@@ -32,9 +32,9 @@ class AssertionFile {
   /// read.
   std::optional<std::string> follow(bool is_over, const Each& each);
 
-  /// Returns whether `line` belongs to the notice that the assertion library for Python prints: the file's
-  /// name, followed by an empty line. The library prints it only because Hearsay gave it the file, so the
-  /// caller drops these lines. Call this for each line of standard output, in order.
+  /// Returns whether `line` belongs to the startup notice of Python's assertion library: a line that names
+  /// the assertion file, followed by an empty line. The library prints it only because Hearsay gave it that
+  /// file, so the caller drops these lines. Call this for each line of standard output, in order.
   bool is_library_notice(std::string_view line) {
     const bool follows = std::exchange(was_named_, line.starts_with("Assertion output will be sent to: "));
     return was_named_ || (follows && line.empty());

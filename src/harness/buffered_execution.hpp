@@ -1,7 +1,7 @@
 #pragma once
 
-// An execution whose output is buffered, because a follow-up run may still replace it as the reported run.
-// Only progress and the announcement of a certain failure reach the observer immediately.
+// A run whose events are withheld from the observer, because a follow-up run may still replace it as the run
+// that is reported to the user.
 
 #include <utility>
 #include <vector>
@@ -11,6 +11,9 @@
 
 namespace hearsay::harness {
 
+/// One finished run of a scenario: the constructor executes the whole run, and the object then holds its
+/// result. The run's writes, deliveries and trace events are buffered until `release`. Only progress, and the
+/// announcement of a failure that no follow-up run can retract, reach the observer immediately.
 class BufferedExecution final : public ExecutionResult, private engine::Observer, private metrics::EventSink {
  public:
   /// Runs the scenario to its end. `sink` is the observer's event sink, or null. `observer` and `sink` must

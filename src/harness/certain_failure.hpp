@@ -18,8 +18,8 @@ inline bool may_depend_on_durability(const checks::MetricSpec& metric) {
   return metric.may_recover && metric.timeline != checks::MetricSpec::TimelineKind::members;
 }
 
-/// Reports to the observer that the run has failed. The text names no fault, since control runs have not yet
-/// confirmed the attribution.
+/// Reports to the observer that the run has failed. The text does not say which fault caused the failure,
+/// since no control run has confirmed that yet.
 inline void announce(const metrics::Finding& failure, const scenario::Scenario& scenario,
                      engine::Observer& observer) {
   const std::string text = checks::without_attribution(failure);

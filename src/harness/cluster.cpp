@@ -39,9 +39,9 @@ const std::vector<std::string>& variables_of(const scenario::ProgramConfig& prog
   return group != nullptr ? group->environment : programs.environment;
 }
 
-/// Whether the system's temporary directory lies below a private path of some node, or inside a container.
-/// Nodes can reach the run's directory there too, so it then gets a name that begins with a dot: a node's `rm
-/// -rf /tmp/*` must not delete it.
+/// Whether the system's temporary directory is one of which some node has its own private copy: it lies below
+/// one of the node's `private_paths`, or the nodes are containers. The run's directory is visible in that
+/// copy too, so it then gets a name that begins with a dot: a node's `rm -rf /tmp/*` must not delete it.
 bool is_temporary_directory_private(const scenario::ProgramConfig& programs, NodeId nodes) {
   if (scenario::has_containers(programs)) return true;
   const std::filesystem::path directory = host::temporary_directory();
@@ -175,8 +175,8 @@ void Cluster::set_late(NodeId node, bool is_listed) {
   of(node).is_listed = is_listed;
 }
 
-/// Among containers, skip those that are not members: node 0 may be a job or a helper service, which no node
-/// could join.
+/// With containers, only cluster members qualify: node 0 may be a one-off job or a helper service, which no
+/// node could join.
 NodeId Cluster::first() const {
   for (NodeId node = 0; scenario::has_containers(programs_) && node < nodes_; ++node)
     if (!of(node).is_late && server(node).is_member) return node;
@@ -204,8 +204,8 @@ std::vector<std::string> Cluster::inherited_by(NodeId node, std::string scripts)
 /// random keys must stay stable: it is part of what a seed means, and baselines pair their runs by seed.
 host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Details& details,
                                   bool is_client) {
-  // One Maelstrom node in `kOneIn` has its writes trapped, since trapping them is expensive. The seed chooses
-  // which.
+  // Intercepting write system calls is expensive, so by default it is done for only one in `kOneIn` of the
+  // nodes that speak Maelstrom's protocol. The seed chooses which.
   constexpr std::uint32_t kOneIn = 4;
   const Machine& machine = of(node);
   const scenario::PlaceholderValues with = placeholders_of(node, details);

@@ -46,17 +46,19 @@ class Cluster {
     std::optional<RandomKey> randomness = {};
     std::function<bool()> is_abandoned = {};
 
-    /// True for servers: each machine has a network stack, and all output of a program is its log. False for
-    /// Maelstrom programs: they exchange messages on standard input and output, and log to standard error.
+    /// Whether the programs are servers. If true, each machine has a network stack, and all output of a
+    /// program is its log. If false, they follow the protocol of the Maelstrom test tool: they exchange
+    /// messages on standard input and output, and log to standard error.
     bool has_network = false;
     /// Whether a single program on a single machine hosts all nodes (`one_process`).
     bool shares_machine = false;
     /// Text from which the run's temporary directory gets its name, so that a replay sees the same paths. If
     /// empty, the name is arbitrary.
     std::string identity = {};
-    /// Whether to trap the write calls of all nodes, so that a kill can stop any node at a write.
+    /// Whether to intercept the write system calls of all nodes, so that a kill fault can strike any node in
+    /// the middle of its work, at a write.
     bool traps_all_writes = false;
-    /// Whether to trap calls that change files, too, so that a kill can stop a node there.
+    /// Whether to intercept the system calls that change files, too, so that a kill fault can strike at one.
     bool traps_files = false;
     bool may_lose_power = false;
     /// Whether a program that computes without ever blocking is reported as hung. If false, such a program is
@@ -66,7 +68,8 @@ class Cluster {
     scenario::RunPlan plan = {};
   };
 
-  /// The values of the placeholders that depend on the request, such as {version} and {target}.
+  /// The values of those placeholders in a description's commands that differ from request to request, such
+  /// as {version} and {target}.
   struct Details {
     Version version = 0;
     std::optional<NodeId> target = {};
@@ -157,29 +160,31 @@ class Cluster {
   bool is_synced(const std::string& file) const;
 
   /// Returns a message if a wipe or a power failure left data in place that it should have destroyed, so that
-  /// a pass proves nothing. Either the node read a shared file again that may hold its writes, or it lost
-  /// power in real time, where Hearsay cannot see what was synced.
+  /// a pass proves nothing. There are two cases. The node's writes may be in a file that it shares with
+  /// others, which no fault destroys, and the node read that file after the fault. Or the node lost power in
+  /// real time, where Hearsay cannot see what was synced, and so keeps all files.
   std::optional<std::string> why_data_survived_faults() const;
 
-  /// With `one_host`, returns the node that owns `port`.
+  /// Returns the node that owns `port`, if all nodes share one localhost (`one_host` in the description).
   std::optional<NodeId> node_at(std::uint16_t port) const;
 
   /// Returns the values of all placeholders for the commands and requests of a node.
   scenario::PlaceholderValues placeholders_of(NodeId node, const Details& details) const;
 
-  /// The identities that nodes have generated for themselves.
+  /// The names that nodes have generated for themselves, such as public keys or random ids.
   Identities& identities() { return identities_; }
   const Identities& identities() const { return identities_; }
 
-  /// Returns a node whose identity is still unknown, but is needed to fill in the command, variables or files
-  /// of `node`. The result may be `node` itself.
+  /// Returns a node whose self-generated name (see `identities`) is still unknown, but is needed for a
+  /// placeholder in the command, variables or files of `node`. The result may be `node` itself.
   std::optional<NodeId> awaited_identity(NodeId node) const;
 
   /// Marks a node as joining late: it is not part of the cluster until it first starts. If `is_listed`, the
   /// placeholders {peer} and {count} include it from the beginning anyway.
   void set_late(NodeId node, bool is_listed);
   bool has_joined(NodeId node) const { return !of(node).is_late || of(node).started > 0; }
-  /// Returns "node 3", with the name of its service if it has one.
+  /// Names `nodes` for a message, such as "node 3". A node that belongs to a named service gets that name,
+  /// too.
   std::string in_words(const std::set<NodeId>& nodes) const {
     return scenario::nodes_in_words(programs_, nodes);
   }
@@ -198,7 +203,8 @@ class Cluster {
   /// virtual time.
   void step_clock(NodeId node, Duration step);
 
-  /// Adds a stall to the threads of the node's current and later programs, or removes it unless `begins`.
+  /// If `begins`, makes the node's current and later programs suffer `stall`, a fault that delays some system
+  /// calls of their threads. Otherwise removes that fault.
   void stall(NodeId node, const Stall& stall, bool begins);
 
   /// The date that the machines' clocks showed at construction, in microseconds since 1970.
@@ -247,8 +253,8 @@ class Cluster {
   /// request.
   void send(NodeId node, std::string_view line, bool is_read = false);
 
-  /// Runs every program that is due, and reports its output to `listener`. Returns the amount of work done,
-  /// in the steps that `clients.budget` counts.
+  /// Runs every program that is due, and reports its output to `listener`. Returns the work done, in the
+  /// units of the run's work budget (`clients.budget`).
   std::uint64_t run(Listener& listener);
 
   /// Whether a server's output ends in the middle of a line, because the rest is still in its buffer.
@@ -293,9 +299,10 @@ class Cluster {
     AssertionFile assertions{host::assertions_of(directory)};
     // Snapshot of the data files at time 0. It is dropped when the node first goes down.
     std::optional<DataFiles> first_files = {};
-    // Fingerprints, at time 0, of the shared files that the node may already have changed.
+    // Content hashes, at time 0, of the files that the node shares with others and may already have changed.
     std::map<std::filesystem::path, Fingerprint> first_shared = {};
-    // Files that a wipe or a power failure left in place, only because they are shared.
+    // Files that a wipe or a power failure would have destroyed, but left in place because the node shares
+    // them with others.
     std::set<std::filesystem::path> surviving_shared_files = {};
     bool keeps_unsynced = false;  // Whether it lost power in real time, where unsynced data survives.
     std::unique_ptr<host::Disk> disk = {};

@@ -61,8 +61,9 @@ host::NodeDirectory Cluster::directory_of(NodeId node) const {
 }
 
 /// Returns the mounts that isolate the node's files, or null if it needs none. Where no private mounts are
-/// available, virtual time relies on the fence (host/fence.hpp) to refuse changes to real files. Real time
-/// has no fence, so it needs an `Isolation` even then.
+/// available, a run in virtual time still protects the real machine's files, since the host refuses system
+/// calls that would change them (host/fence.hpp). A run in real time has no such protection, so it needs an
+/// `Isolation` even then.
 std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node,
                                                              const host::NodeDirectory& directory) {
   Machine& machine = of(node);
@@ -138,9 +139,10 @@ bool Cluster::is_synced(const std::string& file) const {
   });
 }
 
-/// Records the shared files that survive a wipe or a power failure although they may hold the node's writes.
-/// Only a file that has changed since time 0 can hold a write. Hearsay cannot see which container changed a
-/// shared file, so each container is assumed to have changed all that it can write to.
+/// Records the files that a wipe or a power failure leaves in place because they are shared with other nodes,
+/// although they may hold this node's writes. Only a file that has changed since time 0 can hold a write.
+/// Hearsay cannot see which container changed a shared file, so each container is assumed to have changed all
+/// that it can write to.
 void Cluster::record_surviving_files(Machine& machine) {
   if (machine.container)
     machine.disk->uses.changed_shared.insert_range(machine.container->shared_files(machine.directory));

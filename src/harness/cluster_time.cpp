@@ -67,9 +67,9 @@ Tick Cluster::next(NodeId node) const {
   return machine.starts != kNever ? machine.starts : next(node, *machine.program);
 }
 
-/// Without network latency, programs that keep answering each other, or keep calling a service, would hold
-/// virtual time at one instant forever. So after `kMaxRunsPerInstant` calls without progress, the clock is
-/// forced ahead by `kResponseTime`.
+/// Without network latency, programs that keep answering each other, or keep calling a key-value service that
+/// Hearsay simulates, would hold virtual time at one instant forever. So after `kMaxRunsPerInstant` calls of
+/// `wait` in which time stood still, the clock is forced ahead by `kResponseTime`.
 void Cluster::wait(Tick until) {
   if (!is_virtual()) return wait_for_files(std::clamp<Duration>(until - now(), 0, 100 * kMillisecond));
   constexpr int kMaxRunsPerInstant = 1'000;
@@ -104,9 +104,9 @@ void Cluster::run_program(NodeId node, host::Node& program) const {
 /// Starts or continues the node's program. Returns a description of the hang if the program never blocks, and
 /// otherwise an empty string.
 ///
-/// If this run must capture the stack of a crash or hang, the tracer attaches `kEarly` before the expected
-/// time: a signal handler may sleep before the program exits, and virtual time may still creep forward during
-/// a loop.
+/// A follow-up run may have to capture the stack of a crash or hang that an earlier run showed
+/// (`RunPlan::traced`). Tracing of the program then starts `kEarly` before the time of that event: a signal
+/// handler may sleep before the program exits, and virtual time may still creep forward during a loop.
 std::string Cluster::run_program(NodeId node) try {
   constexpr Duration kEarly = 2 * kSecond;
   for (const scenario::TracedExit& traced : options_.plan.traced)

@@ -39,8 +39,8 @@ class Container {
   std::unique_ptr<const host::Isolation> root_for(const host::NodeDirectory& directory,
                                                   std::uint32_t incarnation) const;
 
-  /// Returns the host paths of the files in the writable volumes that the node shares with other containers.
-  /// `path` is the node's directory.
+  /// Returns the paths, on the real machine, of the files in the writable volumes that the node shares with
+  /// other containers. `path` is the node's directory.
   std::vector<std::filesystem::path> shared_files(const std::filesystem::path& path) const;
 
   /// Whether the image has an executable called `name` on the container's PATH.

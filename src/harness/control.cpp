@@ -91,9 +91,9 @@ void Control::start_all(Duration within) {
   }
 }
 
-/// Whether `node` is a job that must be skipped. A job that forms the cluster would fail while a late node is
-/// still absent, so `setup` of [nodes] forms the cluster instead. A job on which a container depends always
-/// runs.
+/// Whether `node` is a one-off job (a container that runs to completion) that must be skipped. A job that
+/// forms the cluster would fail while a node that joins late is still absent, so the description's request
+/// `setup` forms the cluster instead. A job on which another container depends always runs.
 bool Control::is_replaced_by_setup(NodeId node) const {
   const scenario::ProgramConfig& programs = scenario_.programs;
   const scenario::Group* const group = scenario::group_of(programs, node);
@@ -143,8 +143,9 @@ bool Control::restart(NodeId node) {
   return true;
 }
 
-/// Starts a late node if it has a running peer to contact, and returns whether it has one. A node that is
-/// given only {first} cannot join while the bootstrap node is down.
+/// Starts a node that joins the cluster late, if it has a running peer to contact, and returns whether it has
+/// one. If the description names peers through the placeholder {first}, only the bootstrap node can be that
+/// peer.
 bool Control::join(NodeId node) {
   bool has_contact = is_up(cluster_.first());
   for (NodeId other = 0;

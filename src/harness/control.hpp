@@ -28,19 +28,22 @@ class Control final : public faults::NodeControl {
   /// Starts all nodes except those that join late, each after a random delay of less than `within`.
   void start_all(Duration within);
 
-  /// The earliest deadline of a pending takedown (see `Departure`), or kNever if none is pending.
+  /// Returns the earliest time at which a node must go down that a fault has chosen to stop or kill, but that
+  /// is still running (see `Departure`). Returns kNever if there is no such node.
   Tick next() const;
 
-  /// Takes down the nodes whose deadline has passed, or whose program has stopped at a write. Between rounds,
-  /// also restarts the nodes that are to come back. Call this after the programs have run.
+  /// Completes the pending stops and kills (see `Departure`) whose deadline has passed, or whose program has
+  /// reached the write that the kill was waiting for. Between rounds, also restarts the nodes that faults
+  /// took down only temporarily. Call this after the programs have run.
   void take_down_due();
 
   /// Handles a program that has exited by itself. Returns true if a fault had asked it to stop, so that the
   /// exit is not a crash.
   bool has_left(NodeId node, const ProcessExit& exit);
 
-  /// Like `has_left`, but returns true if the exit is expected because a restart policy covers it or a job
-  /// has finished. Records the exit, and schedules the restart.
+  /// Handles a program that has exited by itself. Returns true if the exit is expected, and so is not a
+  /// crash: a restart policy covers it, or the node is a one-off job that has finished. It then records the
+  /// exit, and schedules any restart.
   bool has_exited(NodeId node, const ProcessExit& exit);
 
   /// Starts the nodes whose dependencies are now ready, and those whose restart policy is due. Call this
@@ -52,8 +55,8 @@ class Control final : public faults::NodeControl {
   /// from joining: they are started again.
   void end();
 
-  /// Whether a `settle` step has ended the current round. Until `begin_round`, every node that is to come
-  /// back is restarted immediately.
+  /// Whether the current round has ended, which the scenario marks with a step of the kind `settle`. Until
+  /// `begin_round`, every node that a fault took down only temporarily is restarted immediately.
   bool is_settling() const { return is_settling_; }
   void begin_round() { is_settling_ = false; }
 
@@ -77,7 +80,8 @@ class Control final : public faults::NodeControl {
   void stall(NodeId node, const Stall& stall, bool begins) override { cluster_.stall(node, stall, begins); }
 
  private:
-  /// A pending takedown: the node is shutting down gracefully, or a "busy" kill is waiting for it to write.
+  /// A stop or kill that a fault has ordered, but that has not happened yet: the node is shutting down
+  /// gracefully, or a "busy" kill is waiting for it to make a write system call.
   ///
   /// Computing takes no virtual time, so a kill at a fixed instant always finds the node blocked. A real kill
   /// can strike between a reply and the disk write that should have preceded it. To cover that case, a busy

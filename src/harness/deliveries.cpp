@@ -47,8 +47,8 @@ class Replay {
   void pass(Tick next) {
     if (std::exchange(has_changed_, false))
       for (const VersionIndex index : commit_counter_.commit_due(now_)) note_commit(index);
-    // Close the versions whose deadline has passed. An untimed run skips this, since only its final read
-    // shows how far a version has spread.
+    // Settle the versions whose deadline has passed. A run that does not read the nodes regularly
+    // (`is_timed_` is false) skips this, since only its final read shows how far a version has spread.
     for (; is_timed_ && due_ < commit_counter_.count_opened() && commit_counter_.deadline(due_) < next - 1;
          ++due_)
       if (!commit_counter_.is_settled(due_)) commit_counter_.settle(due_, commit_counter_.deadline(due_));
@@ -56,8 +56,9 @@ class Replay {
     now_ = next;
   }
 
-  /// Records the end of the faults. The metric `recovery` does not wait for unacknowledged or unobserved
-  /// versions.
+  /// Records the end of the faults, from which the metric `recovery` measures the time until all nodes have
+  /// the earlier versions. It leaves out versions that were not acknowledged, or that some nodes need not or
+  /// cannot show.
   void heal() {
     for (VersionIndex index = 0; index < before_heal_; ++index)
       if (!spread_.acknowledged[index] || spread_.is_unobserved[index])
@@ -99,7 +100,8 @@ class Replay {
     books_.observer.learned(commit_counter_.version(each.index), each.at, commit_counter_.holders(each.index),
                             commits);
     if (commits) note_commit(each.index);
-    // In a map, a delivery may commit older versions by overwriting them.
+    // In a key-value workload, a delivery may also commit older versions of the same key, by overwriting
+    // them.
     has_changed_ |= !spread_.writes.empty();
   }
 
@@ -126,8 +128,8 @@ class Replay {
   std::vector<Type> states_;  // The last lifecycle event of each node.
   std::set<NodeId> paused_;
 
-  // Deliveries to nodes that are not ready. A read of a map can produce one in the same instant in which its
-  // node goes down. They are replayed when the node is ready again.
+  // Deliveries to nodes that are not ready, which are replayed when the node is ready again. In a key-value
+  // workload, a read can produce such a delivery in the same instant in which its node goes down.
   std::map<NodeId, std::vector<TimelineEvent>> put_off_;
   VersionIndex before_heal_ = 0;
   VersionIndex due_ = 0;  // The first version whose deadline has not passed.
@@ -141,8 +143,9 @@ class Replay {
 Duration add_latency_uncertainty(const VersionHistory& spread, const metrics::CommitCounter& commit_counter,
                                  Duration deadline, std::vector<metrics::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
-  // For maps, the largest `earliest` among the deliveries of each instant. A version can commit because a
-  // newer one overwrites it.
+  // For a key-value workload: by the time of a delivery, the latest `TimelineEvent::earliest` among the
+  // deliveries at that time. It is needed because a version can commit through the delivery of a newer one
+  // that overwrites it.
   std::map<Tick, Tick> by_instant;
   for (const TimelineEvent& each : spread.events) {
     if (each.what == TimelineEvent::Type::learns && !spread.writes.empty())
@@ -184,11 +187,12 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
   run_result.precision =
       add_latency_uncertainty(spread, accounts.commit_counter, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = run_result.precision;
-  // Unknown, since Hearsay cannot see the timestamps that a program uses.
+  // `beaten` counts the writes that lost to an earlier write because of clock skew. Hearsay cannot see the
+  // timestamps that a program uses, so it reports 0.
   if (outcome.served) outcome.served->beaten = 0;
   if (spread.share_fate) outcome.unit = metrics::SamplingUnit::run;
   for (metrics::VersionRecord& version : outcome.versions) {
-    // The accepting node acknowledged the write, and then lost it.
+    // Although no node ever showed this write, one node acknowledged it, so count that as a delivery.
     if (version.never_entered()) version.deliveries = 1;
     version.unsure |= run_result.busy;
   }

@@ -27,9 +27,10 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
                             const RunAccounts& accounts, Tick end, bool interrupted,
                             metrics::ProgramResult run_result);
 
-/// Corrects the version records of `outcome_of` once the findings are final. A write that a finding reports
-/// as missing is lost, even if it had committed earlier. Any other write that `is_unobserved` marks (by
-/// version index) is removed, unless it has committed.
+/// Corrects `versions`, the per-write records in the result of `outcome_of`, once the findings are final. A
+/// write that a finding reports as missing counts as lost, even if it had committed earlier. Any other
+/// uncommitted write is removed if `is_unobserved` is true at its version index, which means that the nodes
+/// that are missing it need not or cannot show it.
 void apply_findings(std::span<const metrics::Finding> findings, const std::vector<bool>& is_unobserved,
                     std::vector<metrics::VersionRecord>& versions);
 

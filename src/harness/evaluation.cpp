@@ -1,4 +1,4 @@
-// The part of `ProgramWorld` that turns the findings of a run into its result, in three steps:
+// The part of `ProgramWorld` that turns the findings of a run into its result, in three stages:
 //
 //  1. During the run, the checks add safety violations as they happen. `evaluate_so_far` says whether one of
 //     them fails the run.
@@ -6,8 +6,8 @@
 //  3. After the new writes (new_writes_phase.hpp), `finish` makes the findings final: it applies the
 //     tolerances, identifies deadlocks, and counts the findings of each metric.
 //
-// Follow-up runs may then add stacks and causes (seed_runner.cpp). Finally, `verdict::evaluate` compares the
-// counts with the expectations, which gives the verdict.
+// Follow-up runs may then add stack traces and causes (seed_runner.cpp). Finally, `verdict::evaluate`
+// compares the counts with the expectations, which gives the verdict.
 
 #include <fmt/format.h>
 
@@ -114,7 +114,8 @@ void ProgramWorld::count_writes(metrics::Outcome& outcome) {
   uncounted.report(run_result_);
 }
 
-/// Makes the check `forbid` inconclusive if part of the node's log is still in a buffer.
+/// Makes the check `forbid`, which searches the logs for a forbidden pattern, inconclusive if the node's log
+/// ends in the middle of a line. The forbidden text may then still be in the program's output buffer.
 void ProgramWorld::note_cut_log(NodeId node) {
   if (scenario_.programs.checks.has("forbid") && cluster_.ends_within_a_line(node))
     checks::note_unobserved(

@@ -22,21 +22,26 @@ Execution::Execution(const scenario::Scenario& scenario, engine::Observer& obser
 
 ExecutionResult Execution::run() {
   try {
+    // Startup: the nodes start, and the cluster forms.
     start(workload::idle_time(scenario_));
+    // The load under faults. `heal` then ends the faults.
     if (stepper_.is_running()) load_.run();
     if (stepper_.is_running()) world_.heal();
+    // The recovery period.
     if (stepper_.is_running()) recovery_.wait(load_.fault_free_since());
+    // The final read. It is repeated if a late failure or an outstanding write needs more time.
     if (stepper_.is_running()) recovery_.read();
     if (stepper_.is_running()) recovery_.wait_for_late_failure();
     if (stepper_.is_running()) recovery_.await_earlier_writes();
     if (stepper_.is_running()) world_.client().end_last_read();
+    // Confirm the result: the cluster must stay correct, and the reads must have shown real writes.
     if (stepper_.is_running()) recovery_.complete_stability_window();
     if (stepper_.is_running()) detect_own_numbers();
   } catch (const host::Abandoned&) {
     stepper_.interrupt();
   }
 
-  // Run the final checks, and compute the metrics.
+  // Evaluation: run the final checks, and compute the metrics.
   const bool is_complete = stepper_.is_running();
   std::optional<std::string> why_nothing_observed =
       is_complete ? world_.client().why_nothing_observed() : std::nullopt;
@@ -46,7 +51,8 @@ ExecutionResult Execution::run() {
       world_.conclude(stepper_.is_interrupted(), is_complete, std::min(load_.fault_free_since(), now()));
   if (is_complete && !why_nothing_observed) stepper_.announce_failure(world_.evaluate_so_far(), true);
 
-  // If the cluster still works, check that its traffic returns to normal and that it accepts new writes.
+  // The new writes: if the cluster still works, check that its traffic returns to normal and that it accepts
+  // new writes.
   if (!world_.has_lost_a_node() && !world_.run_result().busy && !why_nothing_observed) try {
       if (stepper_.is_running()) recovery_.keep_watching();
       if (stepper_.is_running()) rest();
@@ -88,12 +94,14 @@ void Execution::start(Duration idle) try {
   stepper_.stop_at_failure();
 }
 
-/// Detects whether the reads pick up numbers that the program generates itself, which could be mistaken for
-/// writes. A fault-free reference run decides that, but it is made only if there is a symptom:
-///  - A read shows a number twice, as when row ids coincide with the numbers of writes.
-///  - A write seems to arrive late, at a time that a slow internal counter would explain.
+/// Detects whether the reads pick up numbers that the program generates itself. Clients write the numbers 1,
+/// 2, 3 and so on, so such a number could be mistaken for a write. A fault-free reference run decides that,
+/// but it is made only if there is a symptom:
+///  - A read shows a number twice, as when database row ids coincide with the numbers of writes.
+///  - A write seems to arrive late, at a time when a slow counter inside the program could have reached its
+///    number.
 ///
-/// A fast counter needs no reference run: it passes the number of the last write during this run, which
+/// A fast counter needs no reference run: it exceeds the number of the last write during this run, which
 /// exposes it.
 void Execution::detect_own_numbers() {
   const history::ObservedVersions& observed = world_.history().observed_versions();
@@ -117,9 +125,10 @@ void Execution::detect_own_numbers() {
     world_.history().add(*ambiguity);
 }
 
-/// Keeps observing the cluster while a check is undecided, for example about high traffic or growing resource
-/// usage. Most cases are resolved by a cheap reference run without writes and a short observation. Only the
-/// others get a reference run with the same writes and the same age, and up to `kMax` of observation.
+/// Keeps observing the idle cluster while a check is undecided, for example about high traffic or growing
+/// resource usage. The check needs a reference run to compare with. Most cases are resolved by a cheap
+/// reference run without writes, and a short observation. Only the others get a reference run that has the
+/// same writes and lasts as long as this run, and up to `kMax` of observation.
 void Execution::rest() {
   constexpr Duration kMax = 5 * kMinute;
   if (scenario_.plan.limits.ending != scenario::RunEnding::full || recovery_.has_ended_early() ||

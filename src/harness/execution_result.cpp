@@ -30,8 +30,8 @@ std::string with_error_line(const std::string& why, const checks::Logged& logged
   return text + "\nIn that run, " + why;
 }
 
-/// Executes a full run or a reference run. Adds the effort and the logged errors to the result, or the likely
-/// causes to a `CannotRun`.
+/// Executes a full run or a reference run. Adds the work that it took, and the error lines of the nodes'
+/// logs, to the result. If the run throws `CannotRun`, adds the likely causes to that error.
 ExecutionResult execute(const scenario::Scenario& scenario, engine::Observer& observer,
                         Transcript* transcript) {
   Execution execution(scenario, observer, transcript);

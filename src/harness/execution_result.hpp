@@ -41,13 +41,13 @@ struct Measurements {
 struct ExecutionResult {
   metrics::Outcome outcome = {};
 
-  /// The error to report if no write was acknowledged, or no read showed any, and faults turn out not to be
-  /// the cause. Otherwise empty.
+  /// Set if no write was acknowledged, or no read showed any write. It is the error to report if that also
+  /// happens without faults, since the description is then wrong.
   std::string why_nothing_observed = {};
   bool do_writes_fail = false;
   checks::Forgetting forgetting = checks::Forgetting::none;
-  /// Set if the run does not pass and a certificate is not yet valid: a date at which it is, in seconds since
-  /// 1970.
+  /// Set if the run does not pass and a node's TLS certificate is not yet valid on the simulated clocks: a
+  /// date at which the certificate is valid, in seconds since 1970.
   std::optional<std::int64_t> later_date = {};
 
   /// For a follow-up run that threw `CannotRun`, for example because its cluster did not form: the error. The

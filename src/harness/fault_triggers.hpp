@@ -1,7 +1,8 @@
 #pragma once
 
-// Opens the faults that have a trigger: those that wait for a log line (`when`), and those that select their
-// nodes by role, so that the nodes must be queried first.
+// Decides when the faults that have a trigger become active. A fault has a trigger if it waits for a log line
+// (its key `when`), or if it selects its nodes by a role such as leader, so that the nodes must be queried
+// first.
 
 #include <cstdint>
 #include <list>
@@ -32,12 +33,12 @@ class FaultTriggers {
   /// When `take` must next be called, or kNever. It must also be called after each response of a node.
   Tick next() const;
 
-  /// Whether some fault may still open by `end`. A fault that waits for a log line counts until its `within`
-  /// has run out.
+  /// Whether some fault may still become active by `end`. A fault that waits for a log line may do so until
+  /// its time limit for that line, `when.within`, has passed.
   bool may_open(Tick now, Tick end) const;
 
-  /// The time by which the first opening of every fault that has been triggered so far is over; 0 if there is
-  /// none.
+  /// Returns the time by which every fault that has been triggered so far has finished its first active
+  /// interval. Returns 0 if none has been triggered.
   Tick busy_until() const { return busy_until_; }
 
   struct Opening {

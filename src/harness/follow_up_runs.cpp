@@ -22,7 +22,7 @@ namespace {
 using scenario::ReferenceKind;
 using scenario::Scenario;
 
-/// Returns the cache key of a reference run with a fixed seed: everything that its measurement depends on.
+/// Returns the cache key of a reference run that all seeds share: everything that its measurement depends on.
 std::string identity_of(Scenario fault_free) {
   std::string text =
       fmt::format("{} {} {} {} {} {} {} {} {}\n", fault_free.plan.limits.name, fault_free.programs.workload,

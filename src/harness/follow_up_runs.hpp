@@ -19,16 +19,17 @@ class FollowUpRuns {
  public:
   explicit FollowUpRuns(RunOnce run) : run_(std::move(run)) {}
 
-  /// Executes `follow_up`, a scenario from follow_ups.hpp, and returns its result. Reference runs with a
-  /// fixed seed are executed only once per process, and their measurements are shared.
+  /// Executes `follow_up`, a scenario from follow_ups.hpp, and returns its result. Most reference runs use
+  /// seed 1, whatever the seed of the main run. Each of those is executed only once per process, and its
+  /// measurements are shared.
   ExecutionResult to(const scenario::Scenario& follow_up);
 
-  /// Returns the control run of `parent` without the causes of `tolerances`. Each fault behind them is
-  /// removed, or changed so that a node that goes down keeps its address and files. A fault that killed the
-  /// bootstrap node is always removed.
+  /// Returns the result of a control run of `parent` in which `tolerances` do not arise. Each fault that
+  /// caused one of them is removed, or changed so that a node that it takes down keeps its address and files.
+  /// A fault that killed the bootstrap node is always removed.
   ///
-  /// This function and `without_faults` cache their results by the changed faults alone, so all calls must
-  /// pass the same `parent`. The findings use the fault ids of `parent`.
+  /// This function and `without_faults` cache their results by the removed and changed faults alone, so all
+  /// calls must pass the same `parent`. The findings in the result use the fault ids of `parent`.
   const checks::ControlResult& without_tolerances(const scenario::Scenario& parent,
                                                   std::span<const history::Tolerance> tolerances);
   /// Returns the control run of `parent` without the faults `gone`.

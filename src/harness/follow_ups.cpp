@@ -58,8 +58,8 @@ Duration length_with_faults(const Scenario& scenario) {
 /// Rounds `time` up to the next whole minute, so that more runs can share one cached reference run.
 Duration next_minute(Duration time) { return (time / kMinute + 1) * kMinute; }
 
-/// Returns `scenario` as a run of the minimizer. The minimizer works for a search, so its runs must be
-/// evaluated by the same rules as the search's runs.
+/// Returns `scenario` as one of the runs that shrink a failure. A search found that failure, so these runs
+/// must be evaluated by the same rules as the search's runs.
 Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name,
                       FollowUpLevel follow_up_level) {
   limits.follow_up_level = follow_up_level;
@@ -170,8 +170,8 @@ Scenario longer_recovery_period(Scenario parent) {
   return named(std::move(parent), "longer_quiet");
 }
 
-/// Faults without an end are closed soon after the last write, since the timed run has already checked their
-/// long-term effect.
+/// Faults without an end are stopped soon after the last write. The parent run, which read the nodes
+/// frequently, has already checked their long-term effect.
 Scenario untimed(Scenario parent) {
   parent.clients.timed = false;
   parent.plan.limits.open_until = scenario::last_deadline(parent) - parent.publish.deadline + kSecond;

@@ -40,8 +40,9 @@ Scenario fault_free_writers(const Scenario& parent);
 /// fast?
 Scenario fault_free_writes(const Scenario& parent, Duration wait);
 
-/// A read shows a write late, or twice: does the program generate such numbers itself by the time `until`?
-/// Clients write only larger numbers in this run.
+/// A read shows a write late, or twice. Clients write the numbers 1, 2, 3 and so on: does the program
+/// generate such numbers itself by the time `until`? To tell them apart, clients write only larger numbers in
+/// this run.
 Scenario fault_free_numbers(const Scenario& parent, Tick until);
 
 /// Writes were lost in a restart: do the nodes serve any write after all have restarted, and which files do
@@ -54,8 +55,9 @@ Scenario fault_free_reads(const Scenario& parent);
 // ---- Control runs test a suspected cause. They have the same seed, and last as long as the run with all
 // faults.
 
-/// A finding is tolerated: does it disappear without the faults that it is tolerated for? The faults `gone`
-/// are removed. The faults `harmless` stay, but a node that they take down keeps its address and its files.
+/// A finding is tolerated because some faults may explain it: does it disappear without them? The faults
+/// `gone` are removed. The faults `harmless` stay, but a node that they take down keeps its address and its
+/// files.
 Scenario without_tolerance(const Scenario& parent, const std::set<FaultId>& gone,
                            const std::set<FaultId>& harmless);
 /// A finding is attributed to the faults `gone`: does it disappear without them? With all faults removed,
@@ -65,7 +67,8 @@ Scenario without_attributed_faults(const Scenario& parent, const std::set<FaultI
 // ---- Runs after the main run has finished (seed_runner.cpp). Each of the first three may replace the main
 // run as the reported one.
 
-/// A Maelstrom program is missing writes: is it only slow? This run waits as long as a timed run would.
+/// A program that speaks Maelstrom's protocol is missing writes at the final read: is it only slow? In this
+/// run, the recovery period is twice the deadline of a write.
 Scenario longer_recovery_period(Scenario parent);
 
 /// The frequent reads that measure latency may help a Maelstrom program to converge: does it pass without
@@ -91,7 +94,8 @@ Scenario stacks(Scenario parent, std::vector<scenario::TracedExit> ends, bool ha
 /// The failing run ended early: does the failure also occur in a run of full length?
 Scenario full_ending(Scenario parent);
 
-/// `node` exceeded a shortened hang timeout: does it also exceed the full `hangs_after`, or is it only slow?
+/// A search shortens the time after which a busy program counts as hung, and `node` exceeded that time. Does
+/// it also exceed the full time, `hangs_after`, or is it only slow?
 Scenario confirm_hang(Scenario parent, NodeId node);
 
 /// Does the cluster recover if it gets more time? The caller has already lengthened the recovery period.
@@ -101,7 +105,8 @@ Scenario longer_wait(Scenario parent);
 /// (search/mildest_faults.cpp).
 Scenario milder_faults(Scenario parent);
 
-// ---- The minimizer and the report vary a failing scenario (triage/shrink.cpp, passing_run.cpp).
+// ---- Runs that shrink a failing scenario to a minimal one, or that the bug report needs (triage/shrink.cpp,
+// passing_run.cpp).
 
 /// The unchanged scenario: which failure does it show, for the minimizer to preserve?
 Scenario original(Scenario failing);

@@ -47,19 +47,22 @@ class Inspector {
   void add(metrics::RunLog::Start start);
   void add(const metrics::ResourceUsage& usage);
 
-  /// Records a history event if it starts or ends an incarnation, makes a node ready, or belongs to the run's
-  /// schedule of rounds and writes.
+  /// Adds a history event to the run log if it starts or ends an incarnation, makes a node ready, begins a
+  /// round, or begins a write of the load. A later run can follow the recorded times of the rounds and
+  /// writes.
   void follow(const history::HistoryEvent& record);
 
   /// `add_stacks` and `add_files` require `is_on()`.
   void add_stacks(NodeId node, std::vector<std::string> lines) { run_log_->stacks[node] = std::move(lines); }
   void add_files(NodeId node, std::string list) { run_log_->files[node] = std::move(list); }
 
-  /// Appends to the packet capture, and marks the messages of the run log as packets.
+  /// Appends `bytes` to the pcap capture. Also notes that the messages in the run log are network packets,
+  /// and not JSON.
   void add_to_pcap(const std::string& bytes);
 
-  /// If the debugger stop is due, prints how to attach a debugger, and waits for the user to press Enter.
-  /// Call this before the programs run. Throws `host::Abandoned` if the user interrupts.
+  /// If the run has reached the time or message at which the user asked it to stop (`--stop-at`), prints how
+  /// to attach a debugger, and waits for the user to press Enter. Call this before the programs run. Throws
+  /// `host::Abandoned` if the user interrupts.
   void stop_if_due(Tick now);
 
   /// The run time of the debugger stop; kNever if there is none, it has passed, or it waits for a message.

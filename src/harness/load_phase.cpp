@@ -58,8 +58,9 @@ Tick LoadPhase::earliest_end() {
   }
   if (!world_.is_fault_free_until(last_)) return kNever;
   if (timing_.is_watched && world_.settles() != kNever) return lasts_until_;
-  // The cluster is not correct yet: wait one deadline beyond the last write or fault. `last_` alone would be
-  // too late, since it allows for nodes that are slow to restart.
+  // The cluster is not correct yet. Wait for `publish.deadline`, the time that a write may take to spread,
+  // beyond the last write or fault. `last_`, the latest end of the phase, would be too late, since it also
+  // allows for nodes that are slow to restart.
   if (timing_.is_watched)
     return std::min(last_, std::max({lasts_until_, writes_end_, world_.last_acted()})) +
            scenario_.publish.deadline;
@@ -85,8 +86,8 @@ void LoadPhase::follow_own_messages() {
   stepper_.set_expected_end(std::max(stepper_.expected_end(), writes_end_ + timing_.min_correct_time));
 }
 
-/// If this run follows the schedule of an earlier run (`RunPlan::follows`), waits until the next round began
-/// in that run.
+/// If this run repeats the timing of an earlier run (`RunPlan::follows`), waits until the time at which the
+/// next round began in that run.
 void LoadPhase::keep_to_schedule(std::size_t round) {
   const std::optional<Schedule>& schedule = scenario_.plan.follows;
   if (schedule && round < schedule->rounds.size() && now() < schedule->rounds[round])

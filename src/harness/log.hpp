@@ -45,7 +45,8 @@ class Log {
 
   /// Adds a line that the program has logged.
   void add(Tick now, std::string_view line);
-  /// Adds a note from Hearsay. It appears only in a kept file with timestamps.
+  /// Adds a note from Hearsay to the user's copy of the log. Does nothing if there is a `Files::source`,
+  /// since that is copied verbatim.
   void remark(Tick now, std::string_view text);
 
   /// Calls `each` for every new line of `Files::source`. If `is_over`, a final line without a newline is

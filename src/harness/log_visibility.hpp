@@ -1,7 +1,8 @@
 #pragma once
 
-// Decides whether Hearsay has seen the logs of the nodes. The check `forbid` proves nothing about a log that
-// goes to a file, or that is stuck in the buffer of a pipeline.
+// Decides whether Hearsay has seen the logs of the nodes. The check `forbid` searches them for a forbidden
+// pattern, so it proves nothing about a log that goes to a file, or that is stuck in the buffer of a
+// pipeline.
 
 #include <map>
 #include <optional>
@@ -14,11 +15,11 @@
 
 namespace hearsay::harness {
 
-/// Tracks visibility per group: its nodes share one command, so a line from any of them shows that all their
-/// logs are visible.
+/// Tracks visibility for each `[[nodes.group]]` of the description. The nodes of a group share one command,
+/// so a line from any of them shows that all their logs are visible.
 ///  - If the server writes directly to Hearsay's pipe, any line is proof.
-///  - If its output is redirected, only a line after the node became ready is, since earlier lines may come
-///    from a start script.
+///  - If its output is redirected, only a line after the node became ready is proof, since earlier lines may
+///    come from a start script.
 ///  - If its output goes to a file, the log is not visible.
 class LogVisibility final : public history::Observer {
  public:

@@ -1,9 +1,10 @@
 // Turns the reads of a key-value map into delivery events, so that the commit counter measures commits and
 // staleness as it does for the built-in nodes.
 //
-// The commit counter orders the writes to a key by their stamps, but Hearsay cannot see the timestamps that a
-// program uses. So it infers stamps: writes are ordered by their invocation time, unless reads show that an
-// earlier write has won. Only metrics use the inferred stamps; no check does.
+// The commit counter decides which write to a key wins by comparing their `Stamp`s, which are logical
+// timestamps. Hearsay cannot see the timestamps that a program uses, so it infers stamps: writes are ordered
+// by their invocation time, unless reads show that an earlier write has won. Only metrics use the inferred
+// stamps; no check does.
 
 #include <fmt/format.h>
 
@@ -34,7 +35,8 @@ class KeyTimeline {
       stamps_[index] = {observed_.write(index).asked, 0, Version{index} + 1};
       if (observed_.write(index).deletes) deletes_.push_back(index);
     }
-    // Only the key's owner accepts writes, so they are already in order.
+    // Each key belongs to one node, which gets all writes to it. So their invocation order is already the
+    // right one.
     if (history.lifecycles().are_owners()) return;
     for (int pass = 0; pass < 2; ++pass)
       for (NodeId node = 0; node < observed_.nodes(); ++node) order_by_reads(node);
@@ -92,8 +94,9 @@ class KeyTimeline {
     return end == deletes_.begin() ? std::nullopt : std::optional(*std::prev(end));
   }
 
-  /// Orders writes by one node's reads. What a read shows has won over what the node showed before, and over
-  /// the writes that the node had acknowledged, within the same incarnation.
+  /// Corrects the order of the writes by the reads of one node. Within one incarnation, a value that a read
+  /// shows has won over the values that the node showed before, and over the writes that the node had
+  /// acknowledged before that read.
   void order_by_reads(NodeId node) {
     const std::vector<Entries::Span>& spans = key_.spans[node];
     const std::vector<Entries::Read>& reads = entries_.reads(node);

@@ -16,9 +16,9 @@ void NewWritesPhase::run() {
   if (!needs_last_writes()) return;
   write_once();
   if (stepper_.is_running()) await_writers();
-  // Delivery is normally not tested after a failure, but lost or diverged writes are an exception. The
-  // command `check` ignores failures that its baseline has too, and such a failure must not hide a cluster
-  // that delivers nothing any more.
+  // After a failure, the delivery of new writes is normally not tested. The exception is a run whose only
+  // failures are lost writes or diverged values. `hearsay check` ignores failures that its baseline has too,
+  // so such a failure must not hide that the cluster delivers nothing any more.
   const bool has_only_losses =
       scenario_.plan.limits.writes_after_loss &&
       std::ranges::all_of(checks::violations_in(world_.run_result()), [](const metrics::Finding& each) {
@@ -29,9 +29,9 @@ void NewWritesPhase::run() {
     repeat_workload();
 }
 
-/// Whether this phase runs. Without faults, it runs only if an expectation needs it. After an early end, it
-/// runs only if the cluster had settled, and the run is not looking for an unrelated failure
-/// (`RunLimits::wanted`).
+/// Whether this phase runs. Without faults, it runs only if an expectation needs it. If the run has cut its
+/// recovery period short (`Recovery::has_ended_early`), the phase runs only if the cluster had become correct
+/// by then, and the run is not trying to reproduce a failure of another phase (`RunLimits::wanted`).
 bool NewWritesPhase::needs_last_writes() {
   if (!scenario::has_last_writes(scenario_)) return false;
   if (scenario_.faults.empty())
@@ -61,10 +61,10 @@ void NewWritesPhase::await_writers() {
   });
 }
 
-/// Sends more writes, and checks that they are delivered. A run that ends early reports no warnings, so it
-/// does not measure which share of the writes arrives. Before a node is reported, it gets a second, longer
-/// wait with `Arrivals::kSample` more writes. A search skips the second wait once it has confirmed such a
-/// failure.
+/// Sends more writes, and checks that they are delivered. A run that has cut its recovery period short
+/// reports no warnings, so it does not measure which share of the writes arrives. Before a node is reported
+/// for not delivering writes, it gets a second, longer wait with `Arrivals::kSample` more writes. A search
+/// skips the second wait once it has confirmed such a failure.
 void NewWritesPhase::repeat_workload() {
   constexpr std::uint64_t kMinWrites = 2;
   constexpr std::uint64_t kMaxWrites = 10;
@@ -73,7 +73,8 @@ void NewWritesPhase::repeat_workload() {
   const std::uint64_t of_workload =
       scenario_.publish.versions / std::max<NodeId>(world_.last_writes().accepting_nodes(), 1);
   const bool is_sampled = needs_all && has_sampled_delivery();
-  // Let the first writes arrive, since `await_arrivals` would retry each one that is still in flight.
+  // Let the writes that `write_once` has sent arrive, since `await_arrivals` would retry each one that is
+  // still in flight.
   if (is_sampled) stepper_.step_until(now() + kSecond, [] { return kNever; });
   const auto writes = static_cast<std::uint32_t>(
       needs_all && !is_sampled ? std::clamp(of_workload, kMinWrites, kMaxWrites) : 1);
@@ -100,8 +101,9 @@ void NewWritesPhase::await_arrivals(Duration wait, std::uint32_t min_writes, boo
   if (!stepper_.is_running()) return;
   history::History& history = world_.history();
   stepper_.extend_budget((history.arrivals().wait() ? 8 : 2) * scenario_.clients.budget.value_or(0));
-  // If a map must deliver every write, a retry would overwrite the evidence of a lost one. Retries are still
-  // needed if nodes share keys, since their writes overwrite each other until the nodes take turns.
+  // A key-value server that promises to deliver every write gets no retries, since a retry would overwrite
+  // the evidence of a lost write. Retries are still needed if several nodes write to the same key, since
+  // their writes overwrite each other until the nodes take turns.
   const bool share_keys = !scenario_.programs.owned && scenario_.publish.keys < scenario_.cluster.nodes;
   const bool retries = !scenario::is_map(scenario_) || share_keys || scenario_.faults.empty() ||
                        !checks::promises_delivery(scenario_);
@@ -143,9 +145,9 @@ bool NewWritesPhase::has_sampled_delivery() {
          std::ranges::all_of(scenario_.faults, is_steady);
 }
 
-/// If the new writes were slow, measures their delay without faults. The traffic reference run comes first,
-/// since it is cached across runs. The reference run with this seed follows only if the delay still looks
-/// long.
+/// If the new writes were slow, measures how long writes take without faults. It first uses the reference run
+/// of `fault_free_traffic`, which is cheap because all seeds share it. Only if the delay still looks long
+/// does it make a reference run with this run's seed.
 void NewWritesPhase::compare_delay(Duration wait) {
   const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
   if (!delay.is_far_longer_than(0)) return;

@@ -1,8 +1,9 @@
 #pragma once
 
 // Decides when servers start, other than by a fault, as a container orchestrator would. A node waits for the
-// groups in its `after`, for its container's dependencies, and for the identities that its configuration
-// refers to. After an exit, its restart policy applies. All times are cluster times (`Cluster::now`).
+// groups of nodes that its key `after` lists, and for its container's dependencies. It also waits for any
+// identity that its configuration refers to: a name, such as a public key, that another node generates when
+// it starts. After an exit, the node's restart policy applies. All times are cluster times (`Cluster::now`).
 
 #include <algorithm>
 #include <map>
@@ -30,15 +31,17 @@ class Orchestrator {
   /// releases the start once all are known.
   bool defers_start(NodeId node);
 
-  /// Whether this exit is expected, and so is not a crash: the restart policy covers it, or a job has
-  /// finished.
+  /// Whether this exit is expected, and so is not a crash: the restart policy covers it, or the node is a
+  /// one-off job that has finished.
   bool supervises(NodeId node, const ProcessExit& exit) const;
 
   /// After an exit that `supervises` accepts, schedules a restart if the policy calls for one. Returns
   /// whether it did.
   bool plan_restart(NodeId node, const ProcessExit& exit);
 
-  /// Records that Hearsay has delayed the start of some node until `at`.
+  /// Records that some node starts only at `at`, because Hearsay staggers the starts. A node with a limited
+  /// number of restarts is not restarted before then, since it may have exited only because that peer was
+  /// absent.
   void note_staggered_start(Tick at) { staggered_until_ = std::max(staggered_until_, at); }
 
   /// Resets the node's restart count, as `docker start` does. Call this when a fault takes the node down.

@@ -24,7 +24,8 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
   for (const scenario::Fault& fault : scenario.faults) {
     const faults::Takedown takedown = faults::takedown_in(fault).value_or(faults::Takedown{});
     options.traps_all_writes |= takedown.is_busy;
-    // These faults change /etc/hosts.
+    // Both kinds of fault change /etc/hosts: one gives a node a new address, and the other makes name
+    // resolution fail or lie.
     options.traps_files |= takedown.moves || fault.effect == scenario::Effect::misleads;
     options.may_lose_power |=
         takedown.how == faults::Takedown::Mode::power_off && !takedown.wipe && fault.has(faults::kRestart);
@@ -93,8 +94,8 @@ void ProgramWorld::begin() {
 
 // ---- Time passes.
 
-/// The order within an instant matches the engine's: faults act, messages arrive, nodes run, and clients
-/// write.
+/// Within an instant, the order is the same as for the built-in nodes: faults act, messages arrive, nodes
+/// run, and clients write.
 void ProgramWorld::step(Tick until) {
   faults::FaultLayer& faults = network_.faults();
   const bool has_begun = history_.has_begun();
@@ -127,8 +128,8 @@ void ProgramWorld::step(Tick until) {
   take_sample();
 }
 
-/// Opens the faults whose trigger has fired. A fault's `limit` applies to all its openings together, so
-/// earlier hits are subtracted.
+/// Activates the faults that were waiting for a log line or a role query, and are now due. A fault's `limit`,
+/// its maximum number of hits, applies to all its openings together, so earlier hits are subtracted.
 void ProgramWorld::open_triggered() {
   for (const auto& [step, number] : triggers_.take(now(), client())) {
     scenario::Fault rule = faults::rule_of(step, scenario_);
@@ -154,8 +155,8 @@ void ProgramWorld::begin_stability_window() {
   take_sample();
 }
 
-/// Samples the checks. That is expensive, so it happens only while a stability window could end the run or a
-/// tolerance.
+/// Records whether each check is satisfied now. That is expensive, so it happens only while a cluster that
+/// stays correct could end the run, or could make a tolerance expire.
 void ProgramWorld::take_sample() {
   const bool may_end_tolerance = history_.tolerances().may_end();
   if (history_.phase().phase >= Phase::end || (!is_in_stability_window_ && !may_end_tolerance)) return;
@@ -191,7 +192,8 @@ void ProgramWorld::note_windows() {
   history_.add(open);
 }
 
-/// Adds the traffic of the round that is ending to the measurements of traffic that was exposed to faults.
+/// At the end of a round, adds its messages, HTTP requests and IP fragments to the run's totals of traffic
+/// that faults could have hit. Traffic during a recovery period is thus left out.
 void ProgramWorld::count_exposed_traffic() {
   const std::optional<Sent> before = std::exchange(sent_before_round_, {});
   if (!before) return;

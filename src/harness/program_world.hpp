@@ -1,8 +1,8 @@
 #pragma once
 
 // Everything that takes part in one run of the user's programs. `ProgramWorld` connects the cluster, the
-// transport, the workload, the faults, the history and the checks, and advances them one step at a time. The
-// phases in execution.cpp decide how far.
+// transport, the workload, the faults, the history and the checks, and advances them one instant at a time.
+// The phases in execution.cpp decide how far.
 
 #include <map>
 #include <memory>
@@ -60,12 +60,13 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
     for (NodeId node = 0; node < cluster_.nodes(); ++node) control_.restart(node);
   }
 
-  /// Whether a `settle` step has ended the round. If so, call `end_round`, which ends the open faults and
-  /// pauses the clients.
+  /// Whether the current round is over, which the scenario marks with a step of the kind `settle`. If so,
+  /// call `end_round`, which ends the active faults and pauses the clients.
   bool is_settling() const { return control_.is_settling(); }
   void end_round();
 
-  /// Updates the checks' time during the wait between two rounds. They evaluate as if the run ended now.
+  /// Tells the checks the current time during the wait between two rounds, so that they evaluate the cluster
+  /// as if the run ended now.
   void note_wait_of_round() { history_.add(history::Round{now(), true, round_ended_}); }
 
   /// Records the failures that remain when the recovery period of a round has run out. They count even if a
@@ -76,7 +77,8 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   bool too_many_nodes_crashed() const { return too_many_crashed_at_.has_value(); }
   bool has_lost_a_node() const { return has_lost_a_node_; }
 
-  /// Resumes the clients and the remaining faults. Returns by how much the wait has postponed them.
+  /// Starts the next round: resumes the clients, and schedules the remaining faults. Returns the length of
+  /// the wait since the last round ended, by which all of these are postponed.
   Duration begin_round();
 
   /// Whether no fault will act on a node between now and `end`.
@@ -84,16 +86,17 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
     return network_.faults().next_action() > end && !has_departures() && !triggers_.may_open(now(), end);
   }
 
-  /// When the faults that have been triggered so far are over; 0 if there are none.
+  /// Returns the time by which all faults are over that a log line or a role query has triggered so far (see
+  /// `FaultTriggers`). Returns 0 if there are none.
   Tick triggered_until() const { return triggers_.busy_until(); }
 
   Tick last_acted() const { return last_acted_; }
 
-  /// Whether some node has a pending takedown (see `Control::next`).
+  /// Whether a fault has ordered some node to be stopped or killed, and the node is still running.
   bool has_departures() const { return control_.next() != kNever; }
 
-  /// Whether clients are still working, an action or a check is being timed, or some node is starting,
-  /// leaving or unresponsive.
+  /// Whether the run must continue, whatever the checks say: clients are still working, Hearsay is measuring
+  /// whether an action or a check meets its time bound, or some node is starting, leaving or unresponsive.
   bool is_busy() const {
     return !generator_.is_idle() || misses_a_node() || transport_->client().is_timing() ||
            checks_.are_timing();
@@ -103,7 +106,8 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   /// or not correct.
   Tick settles() const { return is_busy() ? kNever : checks_.settles(); }
 
-  /// Starts sampling the checks at every step, to measure how long the cluster stays correct.
+  /// Starts sampling the checks at every instant that `step` processes, to measure how long the cluster stays
+  /// correct.
   void begin_stability_window();
   /// Since when all checks have been satisfied and all nodes available; kNever if a check is not satisfied
   /// now.
@@ -161,7 +165,7 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
 
   void take_sample();
 
-  // Forwards history events to the commit counter, the event log, the triggers and the run log.
+  // Forwards history events to the commit counter, `events_`, `triggers_` and `inspector_`.
   void observe(const history::HistoryEvent& record) override;
 
   // The callbacks of `Cluster::Listener`.
@@ -196,14 +200,16 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   Timeline timeline_;
   UsageMeter usage_;
   LogVisibility log_visibility_{scenario_.programs, cluster_};
-  std::optional<history::JsonLines> lines_;  // The history as JSON, if the checker or the run log needs it.
+  // The history as JSON lines, if the user's external checker or `inspector_` needs it.
+  std::optional<history::JsonLines> lines_;
   Control control_;
   std::unique_ptr<Transport> transport_;
   faults::Cuts cuts_;
   FaultTriggers triggers_{scenario_};
   std::set<std::pair<NodeId, NodeId>> cut_;
   Tick next_cuts_ = kNever;  // When the partitions may next change.
-  std::set<FaultId> open_;   // The lasting faults that were open at the last window change.
+  // The faults with a duration that were active when a fault window last opened or closed.
+  std::set<FaultId> open_;
   Tick next_window_ = kNever;
   Tick last_acted_ = 0;  // When a fault last acted on a node.
   // The faults of the current and later rounds, with their windows in run time.
@@ -232,7 +238,8 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   bool has_waited_ = false;  // Whether the run got to the end of its recovery period.
   // Unresponsive nodes. Their stacks are captured when they go down, or at the end of the run.
   std::map<NodeId, checks::SilentNode> suspects_;
-  std::vector<checks::SilentNode> silent_;  // Former suspects whose stacks have been captured.
+  // The nodes that have been moved here from `suspects_`, with their captured stacks.
+  std::vector<checks::SilentNode> silent_;
 };
 
 }  // namespace hearsay::harness

@@ -76,9 +76,10 @@ void ProgramWorld::ended(NodeId node, const ProcessExit& exit) {
   too_many_crashed_at_ = evaluate_so_far().collapsed_at;
 }
 
-/// A wrapper script may restart a crashing process again and again. So all such crashes of a node count as
-/// one failure, and after the first `kMaxKept` only those with a new signature are kept. Keeping several
-/// matters because [[known]] must match each of them to accept the failure.
+/// Records the crash of a process other than the node's main one. A wrapper script may restart such a process
+/// again and again. So all these crashes of a node count as one failure, and after the first `kMaxKept` only
+/// those with a new signature are kept. Several are kept because the failure counts as known only if a
+/// [[known]] entry matches each of them.
 void ProgramWorld::crashed_inside(NodeId node, const ProcessExit& exit) {
   constexpr int kMaxKept = 10;
   Log& log = cluster_.log(node);

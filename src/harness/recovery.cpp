@@ -58,8 +58,9 @@ void Recovery::take_sample(checks::RecoveryWait& wait, Tick began) {
   stepper_.extend_budget(wait.extra_budget() - granted);
 }
 
-/// If `clients.recheck` is set and the cluster is not yet correct, queries all nodes again after the 1st, 2nd
-/// and 4th poll.
+/// Queries all nodes again, ahead of their regular polling period, if the scenario sets `clients.recheck` and
+/// the cluster is not yet correct. `polls` counts the iterations of the caller's wait loop; only the values
+/// 1, 2 and 4 cause a query.
 void Recovery::recheck(std::uint64_t polls) {
   constexpr std::uint64_t kMaxPolls = 4;
   if (scenario_.clients.recheck && polls <= kMaxPolls && std::has_single_bit(polls) &&

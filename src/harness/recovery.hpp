@@ -45,15 +45,17 @@ class Recovery {
   /// one more recovery period, and one more final read.
   void wait_for_late_failure();
 
-  /// Gives the writes from before a node's last restart the rest of the recovery period to arrive. This wait
-  /// comes last, so that these writes do not count as late in the rates.
+  /// If writes that were made before some node's last restart are still missing, waits for them for the rest
+  /// of the recovery period, and repeats the final read. This wait comes after the others, so that the commit
+  /// rate can leave these writes out instead of counting them as late.
   void await_earlier_writes();
 
   /// A check may have become satisfied only just before the recovery period ended. Continues the run until
   /// the check has been satisfied for the whole stability window, or is violated again.
   void complete_stability_window();
 
-  /// After the checks have concluded, continues the run for as long as `clients.watch` or a check requires.
+  /// After the final checks, keeps the cluster running until the minimum time that the scenario sets in
+  /// `clients.watch`, or for as long as a check asks to observe it.
   void keep_watching();
 
   /// Whether the run has skipped the stability window. It then skips most phases after the final read, too.

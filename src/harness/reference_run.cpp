@@ -49,7 +49,8 @@ std::optional<history::FaultFreeWrites> ReferenceRun::measure_writes() {
                                   arrivals.longest_delay().length()};
 }
 
-/// Returns the evidence, if any, that reads show numbers which the program generated itself.
+/// Returns the evidence, if any, that reads show numbers which the program generated itself, and which could
+/// be mistaken for the numbers that clients write.
 std::optional<history::Ambiguity> ReferenceRun::read_own_numbers() {
   start();
   stepper_.step_until(scenario_.run.length);

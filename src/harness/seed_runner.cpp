@@ -102,11 +102,13 @@ Finding* loss_by_restart(BufferedExecution& run) {
   return nullptr;
 }
 
-/// Executes the main run, and then applies the table of follow-up steps in `run` to its result.
+/// Executes the main run of a seed, and then passes its result through a table of follow-up handlers (`kRows`
+/// in `run`). Each handler may start follow-up runs.
 class SeedRunner {
  public:
-  /// For a Maelstrom program, the debugger stop is moved from the scenario to `stop_`, and only a final
-  /// replay uses it. The reason is that a follow-up run may replace the main run.
+  /// For a program that speaks Maelstrom's protocol, the user's request to stop for a debugger (`--stop-at`)
+  /// is moved from the scenario to `stop_`. A follow-up run may replace the main run, so only a final replay
+  /// of the reported run stops.
   SeedRunner(const Scenario& scenario, engine::Observer& observer, bool is_virtual)
       : scenario_(scenario),
         stop_(scenario.programs.server ? std::nullopt : std::exchange(scenario_.plan.stop, {})),
@@ -147,18 +149,19 @@ class SeedRunner {
   struct Row;
   using Rows = std::span<const Row>;
 
-  /// One follow-up step, which applies from `level` upwards. `decide` does nothing unless the result of `run`
-  /// calls for the step. If it starts a run that may replace `run`, it first applies the `earlier` steps to
-  /// that run.
+  /// One follow-up handler, which applies if the scenario's `FollowUpLevel` is at least `level`. `decide`
+  /// does nothing unless the result of `run` calls for it. If it starts a run that may replace `run`, it
+  /// first applies `earlier`, the handlers before it in the table, to that run.
   struct Row {
     FollowUpLevel level;
-    // Whether the step only explains a failure. Such steps need a reproducible run, so they are skipped in
-    // real time, after an interruption, and after a traffic storm.
+    // Whether the handler only explains a failure. Such handlers need a reproducible run, so they are skipped
+    // in real time, after an interruption, and if the run was stopped for exceeding its traffic limit.
     bool explains;
     void (SeedRunner::*decide)(BufferedExecution& run, Rows earlier);
   };
 
-  // Executes `scenario`, and applies the follow-up steps `rows` to it in order.
+  // Executes `scenario` (the constructor of `BufferedExecution` does that), and applies the follow-up
+  // handlers `rows` to the result in order.
   BufferedExecution run_with_follow_ups(Scenario scenario, Rows rows = {}) {
     BufferedExecution run(std::move(scenario), observer_, sink_, is_virtual_);
     effort_ += run.run_result().effort;
@@ -191,9 +194,10 @@ class SeedRunner {
            .kind = checks::kSlow});
   }
 
-  /// Checks that a Maelstrom program also passes without the reads that measure latency. The timed run is
-  /// reported, unless the untimed one is worse. In real time a recovery period is expensive, so this step
-  /// then runs only if the scenario sets `quiet`.
+  /// Checks that a Maelstrom program also passes without the frequent reads that measure latency, since those
+  /// may help it to converge. `timed`, the run with these reads, is reported unless the run without them is
+  /// worse. In real time a recovery period is expensive, so the check is then made only if the scenario sets
+  /// `quiet`.
   void run_untimed(BufferedExecution& timed, Rows earlier) {
     if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_complete(timed) ||
         worst_status_of(timed) == FindingStatus::fails ||
@@ -246,10 +250,11 @@ class SeedRunner {
     return true;
   }
 
-  /// Handles writes lost in a restart when the description does not set `durable`. Nodes that persist nothing
-  /// forget their data in a restart, even if peers restore it later. For them, the run is replaced by one
-  /// with `durable = false`, and what still fails there is a real failure. If nothing fails, the result is an
-  /// error in the description, since only the user knows whether the program promises durability.
+  /// Handles writes lost in a restart when the description does not set `durable`, the key that says whether
+  /// nodes must keep their writes across a restart. Nodes that persist nothing forget their data in a
+  /// restart, even if peers restore it later. For them, the run is replaced by one with `durable = false`,
+  /// and what still fails there is a real failure. If nothing fails, the result is an error in the
+  /// description, since only the user knows whether the program promises durability.
   void check_durability(BufferedExecution& run, Rows earlier) {
     Finding* const loss = loss_by_restart(run);
     if (loss == nullptr) return;
@@ -279,7 +284,7 @@ class SeedRunner {
       throw CannotRun(why);
   }
 
-  /// Announces a failure to the observer. The later steps cannot change the verdict.
+  /// Announces a failure to the observer early, since the remaining handlers cannot change the verdict.
   void announce_failure(BufferedExecution& run, Rows /*earlier*/) {
     if (const std::vector<Finding> failures = run.evaluate().failures();
         is_complete(run) && worst_status_of(run) == FindingStatus::fails && !failures.empty())
@@ -348,8 +353,9 @@ class SeedRunner {
         run.run_result());
   }
 
-  /// Makes the control run without any fault, if all failures name only a symptom. `checks::add_quotes` needs
-  /// its logs to quote the lines that occur only in the failing run. Usually the run is already cached.
+  /// Makes the control run without any fault, if the signature of every failure names only a symptom that
+  /// different bugs may share. The report then quotes the log lines that occur only in the failing run, for
+  /// which `checks::add_quotes` needs the logs of the control run. Usually that run is already cached.
   void contrast_logs(BufferedExecution& run, Rows /*earlier*/) {
     const std::vector<Finding> failures = run.evaluate().failures();
     const auto needs_quote = [](const Finding& each) {

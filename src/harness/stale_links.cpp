@@ -56,7 +56,8 @@ void add_refusals(const Cluster& cluster, NodeId node, const std::set<NodeId>& c
   for (const auto& [address, refusal] : cluster.stack(node).refusals()) {
     const auto peer = static_cast<NodeId>(cluster.address_book().machine_at(address).value_or(node));
     if (peer == node || connected.contains(peer) || !cluster.stack(peer).accepts_at(address)) continue;
-    // The cluster has formed without this connection.
+    // Skip a refusal during startup if the node has sent packets since: the cluster has formed without this
+    // connection.
     if (refusal.has_sent_since && refusal.at < cluster.began()) continue;
     links.push_back(
         {refusal.has_sent_since ? StaleLink::Kind::refused : StaleLink::Kind::given_up, node, peer,

@@ -93,8 +93,9 @@ void Stepper::report_progress() {
   observer_.progress(progress);
 }
 
-/// Nothing is announced while a follow-up run could still show that the description is wrong (`durable`,
-/// `date`), or that a Maelstrom program is only slow.
+/// Tells the user of a failure early, but only if no follow-up run can retract it. A follow-up run could
+/// still show that the description needs `durable = false` (the nodes keep data only in memory) or a later
+/// `date` (a certificate is not yet valid), or that a Maelstrom program is only slow.
 void Stepper::announce_failure(const checks::EvaluatedFindings& findings, bool has_waited) {
   const auto failure = std::ranges::find_if(findings.all, [&](const checks::EvaluatedFinding& each) {
     if (each.status != checks::FindingStatus::fails) return false;

@@ -1,8 +1,8 @@
 #pragma once
 
-// Advances a `ProgramWorld` through time. After each step it checks whether the run must stop: because it was
-// interrupted, has spent its work budget, floods the network, or has shown the failure that it was started to
-// find.
+// Advances a `ProgramWorld` through time, one instant per call of `ProgramWorld::step`. After each call it
+// checks whether the run must stop: because it was interrupted, has spent its work budget, floods the
+// network, or has shown the failure that it was started to find.
 
 #include <algorithm>
 #include <chrono>
@@ -40,7 +40,8 @@ class Stepper {
   Tick expected_end() const { return expected_end_; }
   void set_expected_end(Tick end) { expected_end_ = end; }
 
-  /// Steps until `end`, or until the time that `may_end` returns. `may_end` is called before each step.
+  /// Advances time until `end`, or until the time that `may_end` returns. `may_end` is called before each
+  /// instant.
   void step_until(Tick end, auto may_end) {
     for (Tick until = 0; is_running() && (until = std::min(end, may_end())) > now();) {
       world_.step(until);
@@ -61,7 +62,8 @@ class Stepper {
                [&] { return timeout.is_over(now(), work) ? 0 : std::min(timeout.next(), may_end()); });
   }
 
-  /// Steps until `end` while the formed cluster idles before time 0, and counts its traffic meanwhile.
+  /// Advances time until `end` while the formed cluster idles before time 0, and counts its traffic
+  /// meanwhile.
   void idle_until(Tick end);
 
   /// Reports a failure to the observer if no follow-up run can retract it. A liveness failure counts only if

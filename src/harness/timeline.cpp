@@ -35,7 +35,8 @@ void Timeline::observe(const history::HistoryEvent& record) {
 
 void Timeline::learn(NodeId node, VersionIndex index, Tick at, Tick earliest) {
   Node& own = nodes_[node];
-  // The node shows the version again, so it had lost it in the wipe.
+  // The node had this version before its disk was wiped, and now reports it as a new delivery. So record
+  // first that it lost the version in the wipe.
   if (index < own.was_wiped.size() && own.was_wiped[index]) {
     own.was_wiped[index] = false;
     forget(node, index, own.wiped);
@@ -101,7 +102,9 @@ bool Timeline::is_evaluated(VersionIndex index, const std::vector<NodeId>& reada
   if (missing_nodes.sure.empty()) return !missing_nodes.unsure && missing_nodes.behind.empty();
   metrics::Finding finding = {.at = history_.phase().at,
                               .scope = history_.required_writes().scope_of(index, missing_nodes.sure)};
-  // Ignore these two properties here. `spread` takes them into account through the real finding.
+  // `finding` is made up, only to look up tolerances, so clear the two properties that restrict which
+  // tolerances apply. If they matter, the check has reported a real finding, which `spread` takes into
+  // account.
   finding.scope.is_repairable = false;
   finding.scope.predates = metrics::FindingScope::Predates::nothing;
   return checks::tolerances_for(finding, history_.tolerances().all()).empty();
@@ -132,8 +135,9 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
     if (const std::size_t position = std::size_t{each.index} * history_.nodes() + each.node;
         each.what == Type::learns && nodes_[each.node].holds[each.index] && !is_reported[position])
       is_reported[position] = each.is_reported = true;
-  // If a counter's deltas are not distinct, a sum may be correct by chance, and is wrong whenever an add is
-  // in flight. So keep only the first delivery of each version that a node has at the end.
+  // In a counter workload, a read shows only a sum. Unless each delta is a different power of two, the sum
+  // may be correct by chance, and is wrong whenever an add is in flight, so versions seem to come and go.
+  // Therefore keep only the first delivery of each version that a node has at the end.
   if (kind.is_sum() && !workload::has_distinct_deltas(kind, scenario_))
     std::erase_if(spread.events, [](const TimelineEvent& each) {
       return each.what == Type::forgets || (each.what == Type::learns && !each.is_reported);

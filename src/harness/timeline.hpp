@@ -26,8 +26,8 @@ struct TimelineEvent {
   /// unknown.
   NodeId from = kInitiator;
   Tick earliest = 0;  ///< For `learns`, a lower bound on when the node really got the version.
-  /// Whether the trace shows this delivery: it is the node's first of a version that the node still has at
-  /// the end.
+  /// Whether the event trace shows this delivery. It shows only the first delivery of a version to a node,
+  /// and only if the node still has that version at the end.
   bool is_reported = false;
   FaultId by = kNoFault;  ///< For `goes_down`, the fault that took the node down.
 };
@@ -36,12 +36,12 @@ struct TimelineEvent {
 struct VersionHistory {
   std::vector<TimelineEvent> events = {};  ///< In time order.
   std::vector<bool> acknowledged = {};     ///< Only acknowledged versions are evaluated.
-  /// Whether the version counts in the rates only if it has committed, because the nodes that are missing it
-  /// are not required, or not able, to show it.
+  /// True for a version that is missing only at nodes that need not have it, or cannot show it. The rates
+  /// count such a version only if it has committed, and never as lost.
   std::vector<bool> is_unobserved = {};
   std::vector<NodeId> entries = {};  ///< The node to which the client sent the write.
-  /// For a map, the key, value and stamp of each write; null if the write may not have taken effect. Empty
-  /// for other workloads.
+  /// For a key-value workload, the key, value and inferred timestamp of each write; null if the write may not
+  /// have taken effect. Empty for other workloads.
   std::vector<std::shared_ptr<const Write>> writes = {};
   /// Whether versions travel in the same messages, so that they are not independent samples.
   bool share_fate = false;
@@ -86,8 +86,8 @@ class Timeline final : public history::Observer {
   const scenario::Scenario& scenario_;
   const history::History& history_;
   std::vector<Node> nodes_;
-  // Versions that the rates leave out: a node was still missing them when the extra wait for writes from
-  // before a restart began.
+  // Versions that the rates leave out. They were written before a node restarted, were still missing
+  // somewhere at the final read, and got extra time to arrive (`Recovery::await_earlier_writes`).
   std::set<VersionIndex> uncounted_;
   std::vector<TimelineEvent> all_;
 };

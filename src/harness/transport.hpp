@@ -57,18 +57,20 @@ class Transport : public history::Observer {
   /// The earliest time at which something may arrive; kNever if nothing is in flight.
   virtual Tick next() const = 0;
 
-  /// In each step, `ProgramWorld` calls `advance`, lets faults act, calls `deliver`, runs nodes and clients,
-  /// and calls `collect`.
+  /// At each instant, `ProgramWorld` calls `advance`, lets faults act, calls `deliver`, runs nodes and
+  /// clients, and calls `collect`.
   virtual void advance() {}
   virtual void deliver() = 0;
   virtual void collect() {}
 
-  /// See `Cluster::Listener`.
+  /// `wrote`: a Maelstrom program has written a line to its standard output. `woke`: a program has run
+  /// without having received an input line, for example on a timer.
   virtual void wrote(NodeId /*node*/, std::string&& /*line*/) {}
   virtual void woke(NodeId /*node*/) {}
 
-  /// Prepares a busy kill: makes the node's program stop at one of its next writes. Returns how long the kill
-  /// may wait for that. `one_in(n)` returns true with probability 1/n.
+  /// Prepares a kill that strikes while the node is working: makes its program stop at one of its next write
+  /// system calls. Returns how long the kill may wait for that. `one_in(n)` returns true with probability
+  /// 1/n.
   virtual Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) = 0;
 
   /// Notifies the transport that a fault has added the slowdown `by` to the node, or has removed it.
@@ -106,7 +108,8 @@ class Transport : public history::Observer {
   /// Returns `error`, the reason why a run cannot be evaluated, together with its likely causes.
   virtual std::string explained(const std::string& error) const { return error; }
 
-  /// See `FailureCauses::later_date`.
+  /// If a node's TLS certificate becomes valid only after the run ends, returns a date at which it is valid,
+  /// in seconds since 1970.
   virtual std::optional<std::int64_t> later_date() const { return {}; }
 
   /// Stops the programs at the end of a completed run. Throws `CannotRun` if the run shows that their

@@ -1,7 +1,7 @@
 #pragma once
 
 // Periodically adds each node's resource usage (sockets, files, threads, memory and packets) to the history.
-// It samples only at steps that the run makes anyway, so it does not change the run.
+// It samples only at instants that the run processes anyway, so it does not change the run.
 
 #include <vector>
 
@@ -12,8 +12,8 @@ namespace hearsay::harness {
 
 class UsageMeter final : public history::Observer {
  public:
-  /// All arguments must outlive this object. The meter is active only for servers, and only if a check or the
-  /// run log needs its samples.
+  /// All arguments must outlive this object. The meter is active only for servers, and only if a check or a
+  /// report needs its samples.
   UsageMeter(const scenario::Scenario& scenario, const Cluster& cluster, history::History& history);
 
   void observe(const history::HistoryEvent& record) override;

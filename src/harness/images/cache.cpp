@@ -68,8 +68,8 @@ ImageExtent extent_of(const fs::path& root) {
   return extent;
 }
 
-/// An image without an extent file counts as pinned. It was cached by release 0.7, which did not record which
-/// images its saved failures need.
+/// Whether the cached image in `directory` must never be evicted. That includes an image without the file
+/// "extent": Hearsay 0.7 cached it, and did not record which images are needed to replay saved failures.
 bool is_pinned(const fs::path& directory) {
   return fs::exists(directory / kPinned) || !fs::exists(directory / kExtent);
 }
@@ -148,7 +148,8 @@ std::string cached_with_stamp(const std::string& stamp) {
 void pin(const std::string& id) { std::ofstream(directory_of_image(id) / kPinned).flush(); }
 
 void tidy_cache(std::uint64_t max_bytes) {
-  // An unlocked directory younger than this may still be in use, since release 0.7 takes no locks.
+  // An unlocked, half-unpacked directory younger than this may still be in use, since a process of Hearsay
+  // 0.7 may share the cache, and takes no locks.
   constexpr std::chrono::hours kToUnpack(1);
   std::set<fs::path> named;
   std::multimap<fs::file_time_type, std::pair<fs::path, std::uint64_t>> by_age;

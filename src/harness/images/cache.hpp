@@ -28,8 +28,9 @@ bool is_cached(const std::string& id);
 /// all its layers match their digests. It replaces a damaged copy.
 std::string add_to_cache(const ImageSource& source);
 
-/// The id to which an image name last resolved. The entry is valid while the source's `ImageSource::stamp`
-/// equals `stamp`.
+/// The image id to which an image name last resolved. `stamp` is a token from the image's source, which
+/// changes whenever the image does (`ImageSource::stamp`). The entry is valid while the source still gives
+/// that token.
 struct CachedName {
   std::string stamp = {};
   std::string id = {};

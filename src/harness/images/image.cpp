@@ -116,8 +116,9 @@ void forget_image(const std::string& name) {
   used_images().by_name.erase(name);
 }
 
-/// The ids are compared, since a changed stamp may still give the same image. An unreadable source counts as
-/// replaced instead of being an error, since the pinned image can still run.
+/// This compares image ids, since an archive file may have been rewritten and still hold the same image. If
+/// the image's source cannot be read, the image counts as replaced. That is no error, since the cached copy
+/// can still run.
 bool is_replaced(const Image& image) try {
   const std::string id =
       local_stamp_of(image.name).empty() ? cached_name(image.name).id : image_named(image.name).id;

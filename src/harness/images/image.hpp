@@ -9,7 +9,7 @@
 namespace hearsay::images {
 
 struct Image {
-  std::string name;  ///< The name as the user wrote it, without a pin.
+  std::string name;  ///< The name as the user wrote it, without a "#sha256:…" suffix.
   std::string id;    ///< "sha256:" and the digest of the image's configuration, which covers all layers.
   std::filesystem::path root;
 
@@ -27,13 +27,13 @@ struct Image {
   /// If no source could supply the image, the reason. The cached copy is then used, and may be out of date.
   std::string why_cached = {};
 
-  /// Returns the name with the id appended as a pin, so that it always resolves to exactly this image.
+  /// Returns the name with "#" and the id appended. Such a pinned name always resolves to exactly this image.
   std::string pinned() const { return name + '#' + id; }
 
   /// Returns the canonical form of a path inside the image. The last components need not exist.
   std::filesystem::path resolved(const std::filesystem::path& path) const;
 
-  /// Returns the host path, in the cache, of a path inside the image.
+  /// Returns where a path inside the image is on the real machine, in the cache.
   std::filesystem::path place_of(const std::filesystem::path& path) const {
     return root / resolved(path).relative_path();
   }
@@ -54,8 +54,8 @@ void forget_image(const std::string& name);
 /// consulted.
 bool is_replaced(const Image& image);
 
-/// Pins in the cache every image that this process has used through a pinned name, since a saved failure
-/// needs its images for a replay.
+/// Protects from cache eviction every image that this process has used through a pinned name (see
+/// `Image::pinned`), since a saved failure needs its images for a replay.
 void pin_used_images();
 
 }  // namespace hearsay::images

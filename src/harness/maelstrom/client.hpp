@@ -61,7 +61,7 @@ class MaelstromClient final : public workload::Client {
   /// The state of the reads of one node, since it last became ready.
   struct Reader {
     std::uint64_t newest = 0;       // Operation number of the newest read that the node has answered.
-    std::uint64_t answered_at = 0;  // The run's operation count when that reply came.
+    std::uint64_t answered_at = 0;  // How many operations the run had begun when the reply to `newest` came.
     bool is_final = false;          // Whether the node has answered a final read.
     bool has_refused = false;       // Whether the latest final read got an error or an invalid reply.
     bool has_spoken = false;        // Whether the node has written anything since the latest final read.

@@ -87,8 +87,10 @@ class Links {
   engine::EventQueue queue_;
   engine::Inbox<engine::Event> inbox_;
   std::uint32_t departures_ = 0;
-  // The run log numbers of the messages. Until a message is queued, `buffered_numbers_` has its number, by
-  // content id and copy. Afterwards `numbers_` has it, by departure number (see `departures_`).
+  // Each message's number in the run log that `Inspector` keeps. Until a message enters `queue_`, its number
+  // is in `buffered_numbers_`, under its id in `messages_` and its copy number (a fault may duplicate it).
+  // Afterwards it is in `numbers_`, under its departure number, the value of `departures_` when it was
+  // queued.
   std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t> buffered_numbers_;
   std::map<std::uint32_t, std::uint64_t> numbers_;
   std::map<std::uint32_t, FaultId> garbled_by_;  // The fault that corrupted a message, by departure number.

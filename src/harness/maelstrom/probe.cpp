@@ -71,8 +71,8 @@ std::vector<std::string> best_of(const std::vector<Guess>& guesses) {
   std::vector<std::string> names;
   for (const Guess& guess : guesses)
     if (guess.fit == Fit::read_valid) names.emplace_back(guess.kind->name);
-  // Without a valid read, "add" fits both sets and counters. The tie goes to the counter, since the Gossip
-  // Glomers exercises have only that.
+  // Without a valid read, an acknowledged "add" fits both the set and the counter workloads. The tie goes to
+  // the counter, since Gossip Glomers, a popular series of Maelstrom exercises, has a counter but no set.
   const Guess& furthest = *std::ranges::max_element(guesses, {}, [](const Guess& guess) {
     return std::tuple(guess.fit, guess.kind->words.topology, guess.kind->is_sum());
   });

@@ -16,7 +16,8 @@ struct UnknownProgram {
   /// The workload, if the user has named one. The probe then checks only that all nodes start.
   std::string workload = {};
   std::function<bool()> is_interrupted = {};
-  std::vector<std::string> shared = {};  ///< The value of `shared` in [nodes].
+  /// The paths that nodes share with the real machine: the key `shared` in [nodes].
+  std::vector<std::string> shared = {};
 };
 
 struct WorkloadProbe {

@@ -7,8 +7,9 @@
 namespace hearsay::harness {
 namespace {
 
-/// Returns the minimum interval between two reads of a node. Each read of a set returns all its values, so
-/// the interval is chosen to keep the total at about `kValues` values while clients write.
+/// Returns the minimum interval between two reads of a node. Each read of a set returns all its values, which
+/// is expensive. So the interval is chosen such that all reads during the load return about `kValues` values
+/// in total.
 Duration gap_for_size(const scenario::Scenario& scenario) {
   constexpr std::uint64_t kValues = 4'000'000;
   constexpr std::uint64_t kFewest = 8;

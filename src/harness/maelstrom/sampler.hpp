@@ -1,7 +1,7 @@
 #pragma once
 
-// Schedules the reads that measure latency in a timed run, for nodes that are still missing versions. It also
-// bounds how precise each measurement is.
+// Schedules the extra reads that measure when a node gets each version, for nodes that are still missing
+// some. It also bounds how precise each measurement is.
 //
 // A node's state mostly changes on activity: a message arrives, or the node wakes up. So the node is read
 // right after activity, which gives an exact delivery time. Reads that show nothing new back off. A node

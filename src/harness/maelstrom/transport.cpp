@@ -93,8 +93,8 @@ class MaelstromTransport final : public Transport {
 
   void woke(NodeId node) override { client_.saw_activity(node); }
 
-  /// The program stops after a reply to a client with probability 1/2, and after any other message with
-  /// probability 1/8.
+  /// Prepares a kill that strikes right after the program has written a message. It strikes after a reply to
+  /// a client with probability 1/2, and after any other message with probability 1/8.
   Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
     cluster_.program(node).stop_after([this, node, one_in = std::move(one_in)](std::string_view bytes) {
       return bytes.ends_with('\n') &&
@@ -108,8 +108,9 @@ class MaelstromTransport final : public Transport {
 
   const std::vector<std::uint64_t>& sent_by() const override { return sent_; }
 
-  /// Detects exponential growth: nodes that answer each message with several others soon exceed the limit.
-  /// Messages to a paused node pile up too, but slowly, so the limit rises with time.
+  /// Returns a finding if the number of messages in flight exceeds a limit. Nodes that answer each message
+  /// with several others cause exponential growth, and soon exceed it. Messages to a paused node pile up too,
+  /// but slowly, so the limit rises with time.
   std::optional<metrics::Finding> flood() const override {
     constexpr std::uint64_t kMaxSlowly = 2'000'000;
     const std::uint64_t nodes = cluster_.nodes();
@@ -219,8 +220,9 @@ class MaelstromTransport final : public Transport {
   std::vector<std::uint32_t> protocol_errors_;  // The number of violations of each node.
 };
 
-/// An untimed run waits out a fixed recovery period. A timed run instead keeps reading, and ends as soon as
-/// all nodes agree.
+/// Returns the timing of the phases. If clients read the nodes regularly to measure latency
+/// (`workload::is_timed`), the run ends as soon as all nodes agree. Otherwise it waits for the whole recovery
+/// period.
 PhaseTiming maelstrom_timing(const scenario::Scenario& scenario) {
   const std::optional<Duration>& recovery_period = scenario.clients.recovery_period;
   if (!workload::is_timed(workload::kind_of(scenario), scenario))

@@ -19,9 +19,10 @@ ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::
       faults_(faults),
       is_correct_(std::move(is_correct)) {}
 
-/// A new action overlaps the timed actions of other steps. One step may send its action to several nodes at
-/// the same instant, which is not an overlap. Later repetitions of that step overlap only if the action sets
-/// `calm`.
+/// When a new action is sent, this marks the actions that are still being timed as overlapped, if they belong
+/// to another step. One step may send its action to several nodes at the same instant, which is not an
+/// overlap. A later repetition of the same step is an overlap only if the action sets `calm`, the fault-free
+/// time that must precede it.
 void ActionBounds::observe(const history::HistoryEvent& record) {
   if (!history_.has_begun()) return;
   const auto* const change = std::get_if<history::NodeChange>(&record);
@@ -44,8 +45,9 @@ void ActionBounds::give_up(const std::string& why) {
   while (!timed_.empty()) end(timed_.begin()->first, Verdict::not_evaluated, why);
 }
 
-/// Polls whether the cluster is correct, for actions that set `calm`. That is expensive, so it happens at
-/// most twice a second, and only between the steps of a round.
+/// Polls whether the cluster is correct. An action with the key `calm` needs that, since its bound applies
+/// only if the cluster has been correct and fault-free for that long. Polling is expensive, so it happens at
+/// most twice a second, and not during a recovery period.
 void ActionBounds::observe_fault_free_time() {
   if (!history_.watches_fault_free() || history_.is_waiting() || last_polled_at_ > now() - kSecond / 2)
     return;

@@ -1,8 +1,9 @@
 #pragma once
 
-// Checks the time bounds of operator actions that have `within`: it times each action, and polls for its
-// `effect`. A bound is evaluated only if the cluster had settled before the action, and no fault acts until
-// it completes. Actions that overlap each other on a settled cluster are evaluated, too.
+// Checks that operator actions take effect in time. An action in the description may set a time bound,
+// `within`, and a request `effect`, which succeeds once the action has worked. This class times each such
+// action, and polls its `effect`. A bound is evaluated only if the cluster was correct before the action, and
+// no fault acts until it completes. Actions that overlap each other on such a cluster are evaluated, too.
 
 #include <functional>
 #include <map>

@@ -1,7 +1,8 @@
 #pragma once
 
-// Polls servers with the request `agree`, whose response must eventually be the same on all nodes. Only the
-// final state matters, so polling starts when the faults are over, or when a tolerance may end.
+// Polls servers with the description's request `agree`, whose response must eventually be the same on all
+// nodes. Only the final state matters, so polling starts when the faults are over, or when a tolerance would
+// expire if the cluster were found correct.
 
 #include <map>
 #include <optional>
@@ -26,7 +27,8 @@ class AgreementWatcher {
   /// Returns the nodes that are up, but have not responded yet, or whose last request failed.
   std::vector<NodeId> unresponsive_nodes() const;
 
-  /// Returns an error if nodes were polled, but the pattern never matched. Otherwise returns nothing.
+  /// Returns an error if nodes were polled, but the pattern of `agree` never matched a response. Otherwise
+  /// returns nothing.
   std::optional<std::string> why_nothing() const;
 
  private:

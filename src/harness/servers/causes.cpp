@@ -39,9 +39,10 @@ std::string FailureCauses::unsupported() const {
                      : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
 }
 
-/// Detects a node that looks for a file which another node wrote to its private disk. If the node has that
-/// file itself, or only lists its directory, it may mean its own copy. These weaker signs count only if the
-/// nodes have not communicated.
+/// Detects a node that looks for a file which another node wrote to its private disk, so that it cannot see
+/// the file. If the node has also written that file itself, or only lists the file's directory, it may just
+/// want its own copy. These two weaker signs count only if the nodes have not communicated (`have_talked` is
+/// false).
 std::string FailureCauses::unshared_file(bool have_talked) const {
   namespace fs = std::filesystem;
   std::map<fs::path, std::set<NodeId>> writers;
@@ -78,7 +79,8 @@ std::string FailureCauses::only_localhost() const {
              : "";
 }
 
-/// `Stack::outside` also lists addresses and sockets. Those contain a port or a path, and host names do not.
+/// `Stack::outside` lists everything outside the cluster that a node tried to reach. Besides host names, that
+/// includes addresses and sockets, which are recognized by their port or path and left out.
 std::set<std::string> FailureCauses::unknown_names() const {
   std::set<std::string> all;
   for (const host::net::Stack* stack : cluster_.stacks())
@@ -138,8 +140,8 @@ std::string FailureCauses::other_localhost(bool has_any_packet) const {
   return "";
 }
 
-/// Detects a container that tries to reach a peer through the host. That works under Docker, through
-/// published ports, but not under Hearsay.
+/// Detects a container that tries to reach a peer through an address of the Docker host. That works under
+/// Docker, through published ports, but not under Hearsay.
 std::string FailureCauses::address_of_host() const {
   static const scenario::Pattern of_host(
       R"(^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+:|\.(?:docker|containers)\.internal\b)");
@@ -181,9 +183,10 @@ std::string FailureCauses::refused_connection() const {
   return "";
 }
 
-/// A certificate that a node generated itself becomes valid within the run, so it does not count. A
-/// certificate in a keystore or an image cannot be read here and shows only as an error in the log; the real
-/// current date is then suggested.
+/// Returns a later date for the nodes' clocks, if a TLS certificate that they read is not valid until after
+/// the run. A certificate that a node generated itself becomes valid within the run, so it does not count.
+/// One in a keystore or an image cannot be read here, and shows only as an error in the log; the real current
+/// date is then suggested.
 std::optional<std::int64_t> FailureCauses::later_date() const {
   constexpr std::int64_t kMargin = 60;
   std::set<std::string> paths;

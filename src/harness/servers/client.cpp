@@ -52,7 +52,8 @@ void ServerClient::observe(const history::HistoryEvent& record) {
     if (members_) members_->identified(identified->node);
   }
   if (const auto* message = std::get_if<history::Message>(&record);
-      // A packet has arrived in the same instant as a read, so `woke` will ignore the wakeup that it causes.
+      // The delivered packet may have changed the node's state, so schedule another read. `woke` does not do
+      // that here, since it ignores a wakeup in the same instant as a read.
       message != nullptr && message->what == history::Message::Type::delivered && versions_ &&
       versions_->watcher().last_asked(message->to) == cluster_.now())
     versions_->mark_dirty(message->to);
@@ -89,7 +90,8 @@ void ServerClient::note_event(const history::HistoryEvent& record) {
     for (Watcher* watcher : watchers_) watcher->note_event();
 }
 
-/// A read itself wakes the program, so a wakeup in the same instant as a read is ignored.
+/// Schedules a read of each node whose program has run, since it may have new versions. A read itself wakes
+/// the program, so a wakeup in the same instant as a read is ignored.
 void ServerClient::woke(NodeId first) {
   for (NodeId node = first; versions_ && node < cluster_.end_of_machine(first); ++node)
     if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->mark_dirty(node);
@@ -134,7 +136,8 @@ void ServerClient::act(NodeId node, const std::string& action, std::optional<Nod
 
 std::uint64_t ServerClient::work() {
   operator_.repeat_joins();
-  // Wait until no node is starting, since an unknown name may be the new identity of such a node.
+  // Look up the member names that belong to no known node. Wait until no node is starting, since a starting
+  // node may have generated such a name for itself, and not reported it yet.
   if (members_ && !history_.is_any_starting())
     for (const std::string& name : members_->take_unknown_names()) startup_.identifier().look_up(name);
   if (versions_ && own_messages() != nullptr) own_messages()->credit_origins(versions_->watcher());
@@ -269,8 +272,9 @@ void ServerClient::note_unresponsive(const std::vector<NodeId>& nodes, const Wat
 
 void ServerClient::conclude(metrics::ProgramResult& run_result) const {
   operator_.conclude(run_result);
-  // A number that nobody wrote, found by a `read` that accepts any number, makes the verdict inconclusive. It
-  // remains only a warning if a corrupted datagram may have produced it.
+  // If the description's `read` counts any number in a response as a write, a number that nobody wrote shows
+  // that the reads are unreliable. So that warning makes the verdict inconclusive, unless a corrupted
+  // datagram may have produced the number.
   if (const auto stray = std::ranges::find(run_result.findings, checks::kStrayNumber.name,
                                            [](const metrics::Finding& each) { return each.kind.name; });
       stray != run_result.findings.end() &&
@@ -311,7 +315,8 @@ void ServerClient::conclude(metrics::ProgramResult& run_result) const {
     run_result.add(checks::kWarning, {.text = text.substr(2), .kind = checks::kOutside});
 }
 
-/// If `read` follows the log and versions are missing, looks for two signs of a buffered log:
+/// Stops the servers. If the request `read` finds versions in the log, and some are missing, this also looks
+/// for two signs of a buffered log, and throws `CannotRun` on either:
 ///  - The log ends in the middle of a line, as happens when a full buffer is flushed.
 ///  - Versions appear in the log while the servers shut down. No packets are delivered then, so these lines
 ///    were waiting in a buffer.

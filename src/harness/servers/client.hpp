@@ -30,7 +30,8 @@ class ServerClient final : public workload::Client {
                Inspector& inspector, const faults::FaultLayer& faults,
                const std::function<bool()>& is_correct);
 
-  /// Handles a payload that the network has delivered to a node, for a `read` that watches the wire.
+  /// Handles a payload that the network has delivered to a node. It is used if the description's request
+  /// `read` finds versions in the network traffic.
   void on_wire_bytes(NodeId node, std::string_view bytes);
 
   /// Call this when the program on the machine of node `first` has run, since its state may have changed.
@@ -42,7 +43,8 @@ class ServerClient final : public workload::Client {
   /// Adds warnings that may explain the findings, and reasons for an inconclusive verdict.
   void conclude(metrics::ProgramResult& run_result) const;
 
-  /// Stops the servers. Throws `CannotRun` if versions seem to be missing only because a log is buffered.
+  /// Stops the servers. If the request `read` finds versions in the logs, throws `CannotRun` when versions
+  /// seem to be missing only because a server buffers its log.
   void stop_servers(const metrics::ProgramResult& run_result);
 
   void observe(const history::HistoryEvent& record) override;

@@ -53,8 +53,10 @@ void ServerClient::refuse_start(const history::NodeChange& crash) const {
 
 namespace {
 
-/// Returns an extra wait before time 0, for servers whose readiness cannot be observed. No request shows when
-/// a replica or a voter is able to take over, or when a known server without `members` has found its peers.
+/// Returns an extra wait before time 0, for servers whose readiness cannot be observed. One case is an
+/// invariant that needs some node or a quorum: no request shows when a replica or a voter is able to take
+/// over. The other is a known server whose description has no request `members`: nothing shows when it has
+/// found its peers.
 Duration time_to_settle(const scenario::Server& server) {
   for (const auto& [name, invariant] : server.invariants)
     if (invariant.needs_any || invariant.needs_quorum) return 30 * kSecond;
@@ -63,9 +65,9 @@ Duration time_to_settle(const scenario::Server& server) {
 
 }  // namespace
 
-/// It is an error if a followed response ends. But that is reported only once the members see each other: a
-/// server may close an idle subscription during a long wait for them, which does not mean that `read` is
-/// wrong.
+/// Throws `CannotRun` if a subscription, a request whose response should stream forever, has ended. That is
+/// reported only once the members see each other: a server may close an idle subscription during a long wait
+/// for its peers, which does not mean that the description's `read` is wrong.
 Tick ServerClient::forms() const {
   for (const Watcher* watcher : watchers_)
     if (watcher->saw_an_end() && (watcher->key() == "members" || !members_ || members_->has_formed()))
@@ -74,7 +76,7 @@ Tick ServerClient::forms() const {
                       "again, add every = \"500ms\"",
                       quote(watcher->key())));
   if (!startup_.is_set_up() || (members_ && !members_->has_formed())) return kNever;
-  // The node has exited, and its restart policy will start it again.
+  // A node that was ready may have exited since. Wait until its restart policy has started it again.
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (startup_.is_awaited(node)) return kNever;
   Tick forms = versions_ ? versions_->may_begin() : 0;

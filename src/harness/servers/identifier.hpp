@@ -1,7 +1,8 @@
 #pragma once
 
-// Reads each node's identity through the request `identity`: after each start, and again when a running node
-// may have changed it.
+// Reads each node's identity, a name such as a public key that the node generates for itself. It uses the
+// description's request `identity`: after each start, and again when a running node may have changed its
+// identity.
 
 #include <map>
 #include <set>
@@ -47,7 +48,8 @@ class IdentityReader {
     Tick again = 0;  // Earliest time of the next request; kNever while a request is open.
     std::string failure = {};
     scenario::LineWindow window = {};
-    // Further names that the pattern has matched in the log, after the identity was known.
+    // Further names that the pattern of `identity` has matched in the node's log, after its identity was
+    // known. One of them may turn out to be a new identity.
     std::set<std::string> logged = {};
   };
 

@@ -80,8 +80,9 @@ Tick Invariant::last_excepted_step(NodeId node) const {
 
 bool Invariant::is_excepted(NodeId node) const { return last_excepted_step(node) > correct_again_; }
 
-/// Whether the cluster seems to have recovered from the steps that suspend the invariant. If a node is down,
-/// that requires `members`, since nothing else shows that its peers have noticed.
+/// Whether the cluster seems to have recovered from the steps that suspend the invariant, those in its key
+/// `except`. While a node is down, this is false unless the description has the request `members`, since
+/// nothing else shows that the node's peers have noticed.
 bool Invariant::looks_correct(NodeId node) const {
   return (!history_.is_any_down() || cluster_.server(node).members) &&
          !history_.disturbances().is_acting([&](FaultId step) { return excepted_[node].contains(step); }) &&
@@ -92,17 +93,18 @@ Duration Invariant::correct_for(NodeId node) const {
   return cluster_.run_time() - std::max(wrong_at_, last_excepted_step(node));
 }
 
-/// Updates a suspension with a new response. A suspension ends as a tolerance does: once the cluster has been
-/// correct for `Tolerances::kTimeToExpire`.
+/// Takes a poll's result into account while the invariant is suspended, after a step that its key `except`
+/// lists. The suspension ends as a tolerance does: once the cluster has been correct for
+/// `Tolerances::kTimeToExpire`.
 void Invariant::update_suspension(NodeId node, bool holds) {
   if (!holds) broken_at_ = cluster_.run_time();
   if (!holds || !looks_correct(node)) wrong_at_ = cluster_.run_time();
   if (correct_for(node) >= history::Tolerances::kTimeToExpire) correct_again_ = cluster_.run_time() - 1;
 }
 
-/// An action with `calm` ends a suspension sooner: once the cluster has been correct for that duration. But a
-/// step may break the invariant with a delay, so the invariant must already have been broken, and restored,
-/// since the step.
+/// Ends a suspension of the invariant early, if the action sets `calm` (passed as `fault_free_time`) and the
+/// cluster has been correct for that long. The step that caused the suspension may break the invariant with a
+/// delay, so the invariant must already have been broken, and restored, since that step.
 void Invariant::note_action(std::optional<Duration> fault_free_time) {
   acted_ = cluster_.run_time();
   std::vector<NodeId> suspended;
@@ -139,8 +141,8 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Response& response
   may_relapse_ |=
       history_.phase().phase == history::Phase::wait && is == Status::no && !watcher_.ask(node).only_warns;
   const std::string_view text = trimmed(response.text);
-  // The time of the last step that `except` does not cover. While a node is down, that is any unlisted step.
-  // Otherwise it is the last action.
+  // The time of the last step that the invariant's `except` does not list, and that must therefore not break
+  // it. While a node is down, any such step counts. Otherwise only actions do.
   const Tick other_step =
       !history_.is_any_down() ? acted_ : history_.disturbances().last_change([&](FaultId step) {
         return !excepted_[node].contains(step);

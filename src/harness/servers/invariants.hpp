@@ -1,10 +1,12 @@
 #pragma once
 
-// Polls the servers for one invariant of the description, and records their responses in the history.
-//
-// An invariant without `always` is polled only after the faults, or while a tolerance may end. One with
-// `within` is also polled at the moment when that bound expires. After a step that `except` lists, the
-// invariant is suspended until the cluster has been correct for a while.
+// Polls the servers for one invariant of the description, and records their responses in the history. Three
+// keys of the invariant control that:
+//  - Without `always`, it is polled only after the faults, or while a tolerance would expire if the cluster
+//    were found correct.
+//  - `within` is the time after the faults by which it must hold. It is also polled at that moment.
+//  - `except` lists the steps that may break it. After one of them, the invariant is suspended until the
+//    cluster has been correct for a while.
 
 #include <functional>
 #include <map>
@@ -34,8 +36,9 @@ class Invariant {
   /// Records that the node has just been paused or resumed.
   void note_pause(NodeId node) { paused_[node] = cluster_.now(); }
 
-  /// Records that an action is being sent to some node. `fault_free_time` is the action's key `calm`, which
-  /// may end a suspension of the invariant.
+  /// Records that an action is being sent to some node. `fault_free_time` is the action's key `calm`: how
+  /// long the cluster must have been correct before the action. If it has been correct for that long, a
+  /// suspension of the invariant ends.
   void note_action(std::optional<Duration> fault_free_time);
 
  private:
@@ -58,10 +61,12 @@ class Invariant {
   std::function<bool()> is_correct_;
   std::vector<Tick> deadlines_;              // Per node, the last deadline that has triggered a poll.
   std::vector<std::set<FaultId>> excepted_;  // Per node, the steps that `except` lists.
-  // Whether polling continues after the checks have concluded: the invariant was violated during the recovery
-  // period, or `clients.watch` is long.
+  // Whether polling continues after the final checks, to catch a later violation. It does if the invariant
+  // was violated during the recovery period, or if the scenario asks for a long observation
+  // (`clients.watch`).
   bool may_relapse_ = false;
-  // While suspended: when a response last came with the invariant or the cluster not correct.
+  // While the invariant is suspended: the last time at which a poll found that it did not hold, or that the
+  // cluster was not correct.
   Tick wrong_at_ = 0;
   Tick broken_at_ = kBeforeAllTime;  // While suspended: when a response last failed to confirm the invariant.
   Tick correct_again_ = kBeforeAllTime;  // Steps up to this time no longer suspend the invariant.

@@ -49,9 +49,10 @@ void Members::see(const Matches& matches) {
     see_itself(matches, is_named[matches.node]);
 }
 
-/// Records the incarnation of `about` that `matches` names, and returns whether the observer has already
-/// reported a newer one. Such a report is ignored, even if a late packet revives the old incarnation for a
-/// while.
+/// A membership report may name the peer's incarnation, by a token that changes with each restart. Records
+/// the token that `matches` gives for the peer `about`, and returns whether the reporting node has already
+/// given a newer one. The caller ignores such a report, even if a late packet revives the old incarnation for
+/// a while.
 bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId about) {
   if (matches.incarnation.empty()) return false;
   std::vector<std::string>& reported_incarnations = incarnations_[{matches.node, about}];
@@ -63,8 +64,9 @@ bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId abo
          std::ranges::contains(reported_incarnations, matches.incarnation);
 }
 
-/// Handles the first report of an incarnation by any node. It is newer than all incarnations that were first
-/// reported before the last restart of `about`, so views that still have one of those become outdated.
+/// Handles the first report, by any node, of an incarnation of the node `about`. That incarnation is newer
+/// than all that were first reported before the last restart of `about`. So each view that still has one of
+/// those is marked as outdated.
 void Members::note_incarnation(NodeId about, const std::string& incarnation) {
   if (!starts_before_.emplace(std::pair(about, incarnation), starts_[about]).second) return;
   for (const auto& [pair, reported_incarnations] : incarnations_)

@@ -29,8 +29,9 @@ class Members {
   void started(NodeId node);
   void went_down(NodeId node);
 
-  /// Call this when a node has reported its identity. Applies what peers have already reported about that
-  /// identity, and about the node's earlier ones.
+  /// Call this when a node has reported its identity, the name that it generated for itself. Peers may have
+  /// listed that name before its owner was known, and their views now show the node alive. Views that have
+  /// one of its earlier identities become outdated.
   void identified(NodeId node);
 
   /// Returns the nodes whose last `members` request failed.
@@ -85,10 +86,11 @@ class Members {
   // By (node, incarnation), the node's start count when this incarnation was first reported.
   std::map<std::pair<NodeId, std::string>, std::size_t> starts_before_;
 
-  // `listed_` and `ghosts_` are maintained only if nodes have identities.
+  // The next two members are maintained only if nodes generate their own names (see `identified`).
   std::map<NodeId, std::set<std::string>> listed_;  // The names that each node lists as alive.
-  std::map<NodeId, std::set<std::string>> ghosts_;  // The names in `listed_` that are outdated identities.
-  bool has_found_ = false;                          // Whether any response has named a node.
+  // The names in `listed_` whose owner has since taken a new name.
+  std::map<NodeId, std::set<std::string>> ghosts_;
+  bool has_found_ = false;  // Whether any response has named a node.
 };
 
 }  // namespace hearsay::harness

@@ -12,8 +12,8 @@ std::optional<NodeId> node_named(std::string_view text, const std::string& names
   for (NodeId node = 0; !names.empty() && node < cluster.nodes(); ++node)
     if (text == scenario::filled(names, cluster.placeholders_of(node, {}))) return node;
   if (!names.empty()) return {};
-  // A bare number is a node id, unless that node has identities: the number could then be an identity that is
-  // not known yet.
+  // A bare number is a node id, unless that node generates its own name (the request `identity`). The number
+  // could then be such a name, whose owner is not known yet.
   if (const auto id = parse_number<std::uint16_t>(text);
       id && *id < cluster.address_book().size() && !cluster.server(*id).identity)
     return *id;

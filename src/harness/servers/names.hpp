@@ -9,10 +9,11 @@
 
 namespace hearsay::harness {
 
-/// Returns the node that `text` from a server's output refers to. Any current or past identity of a node
-/// matches. Beyond that, a non-empty `names` is the template for the program's node names, and only those
-/// match. Otherwise the forms are "n3", "127.0.1.4:7946" and "3"; with `one_host` also "localhost:7003" and
-/// "7003".
+/// Returns the node that `text` from a server's output refers to. Any name that a node has ever generated for
+/// itself (`Cluster::identities`) matches. Beyond that, a non-empty `names` is a template with placeholders
+/// for what the program calls its nodes, and only those names match. Otherwise the forms are "n3",
+/// "127.0.1.4:7946" and "3". If all nodes share one localhost (`one_host`), "localhost:7003" and "7003"
+/// match, too.
 std::optional<NodeId> node_named(std::string_view text, const std::string& names, const Cluster& cluster);
 
 /// Returns the words of `text` that could name a node, as views into `text`. Words may overlap:

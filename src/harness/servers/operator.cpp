@@ -19,9 +19,10 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
                    history::History& history, ActionBounds& bounds)
     : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history), bounds_(bounds) {}
 
-/// Sends an operator's command, and tracks whether it ever succeeds. A failure while a fault is open does not
-/// show that the command is wrong, so it gives no warning. Nor does it make the verdict inconclusive, since
-/// the scenario may be testing exactly that, unless the fault is a steady one (`faults::is_steady`).
+/// Sends an operator's command, and tracks whether it ever succeeds. A failure while a fault is active does
+/// not show that the command is wrong, so it gives no warning. Nor does it make the verdict inconclusive,
+/// since the scenario may be testing the command under that fault. A steady fault (`faults::is_steady`) is
+/// too mild to explain a failure, so under it the verdict can still become inconclusive.
 void Operator::send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                             const Cluster::Details& details, Duration timeout, Requests::Done done) {
   const auto is_hindered = [this, node] {
@@ -52,8 +53,8 @@ void Operator::send_command(std::string_view key, const scenario::RequestSpec& r
       });
 }
 
-/// Records that the failed request `key` must succeed at some other time in the run, unless the fault that
-/// caused it is optional.
+/// Records that the request `key` has failed, and must succeed at some other time in the run, or the verdict
+/// is inconclusive. Does nothing if the step that sent the request has `optional = true`.
 void Operator::need(std::string_view key, NodeId node, std::string_view failure) {
   if (const FaultId step = last_steps_[node]; step != kNoFault && !scenario_.faults.at(step - 1U).is_optional)
     needed_.try_emplace(
@@ -70,8 +71,8 @@ const scenario::RequestSpec* Operator::join_of(NodeId node) const {
   return server.is_member && server.setup && !server.setup->on_first ? &*server.setup : nullptr;
 }
 
-/// If the description has no `join`, a node that a plain kill has wiped is not handled here. `Startup` sends
-/// it `setup`, as after any restart.
+/// If the description has no request `join`, the request `setup` takes its place. But this function does not
+/// send `setup` to a node that was merely killed and wiped: `Startup` does that, as after any restart.
 bool Operator::join_if_needed(NodeId node) {
   const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(node);
   sent_join_.erase(node);

@@ -27,14 +27,16 @@ class Operator {
   bool join_if_needed(NodeId node);
 
   /// Call this when the faults have ended. Resends `join` to nodes that show no sign of contact with the
-  /// cluster, and schedules `repeat_joins`.
+  /// cluster, and starts the timer of `repeat_joins`.
   void join_again();
 
-  /// The cluster time at which `repeat_joins` next polls for nodes outside the cluster, or kNever.
+  /// Returns the cluster time at which `repeat_joins` must next be called. Returns kNever outside a recovery
+  /// period, or if the description does not ask for repeated joins.
   Tick next() const { return history_.is_waiting() ? next_poll_ : kNever; }
 
-  /// If the description's `join` has `repeat = true`, periodically resends it to the nodes that are still
-  /// outside the cluster. Call this at each step.
+  /// During a recovery period, resends the request `join` every 20 s to each node that the membership views
+  /// show to be cut off from the cluster. It does so only if the description's `join` has `repeat = true`.
+  /// Call this each time that the run advances; it does nothing before the time `next()`.
   void repeat_joins();
 
   /// Sends `leave` to the node, and SIGTERM if that request fails. Returns false if the description has no
@@ -43,14 +45,17 @@ class Operator {
 
   void act(NodeId node, const std::string& action, std::optional<NodeId> target);
 
-  /// Attributes the later commands to `node` to `fault`.
+  /// Records that the step `fault` is the latest one to act on `node`. If a request to that node later fails,
+  /// `conclude` names this step as the one that needed the request.
   void note_step(NodeId node, FaultId fault) { last_steps_[node] = fault; }
 
-  /// Records that the node did not exit within its grace period.
+  /// Records that the node was asked to stop, but did not exit within its grace period. If its `leave`
+  /// request is still open, that request counts as failed.
   void note_overdue(NodeId node);
 
-  /// Reports the commands that never succeeded, since they have tested nothing. Such a command makes the
-  /// verdict inconclusive, or gives only a warning if just optional faults needed it.
+  /// Reports the requests (`join`, `leave` or an action) that failed and never succeeded in the run, since
+  /// the step that sent such a request has tested nothing. That makes the verdict inconclusive. If each of
+  /// these steps has `optional = true` in the scenario, it gives only a warning.
   void conclude(metrics::ProgramResult& run_result) const;
 
  private:
@@ -73,9 +78,9 @@ class Operator {
   std::set<NodeId> leaving_;  // Nodes whose `leave` request is still open.
   Tick next_poll_ = kNever;
   std::map<NodeId, FaultId> last_steps_;
-  // By request key, the reason for an inconclusive verdict if that request never succeeds.
+  // By request name, the reason to give for an inconclusive verdict if that request never succeeds.
   std::map<std::string_view, std::string> needed_;
-  // By request key, the first failure while no fault was open. Unset once the request has succeeded.
+  // By request name, its first failure while no fault was active. Unset once the request has succeeded.
   std::map<std::string_view, std::optional<metrics::Finding>> failures_;
 };
 

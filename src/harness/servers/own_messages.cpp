@@ -69,9 +69,10 @@ void OwnMessages::adopt(NodeId node, const std::string& name, Message& message) 
   if (!wants_more()) note_missed_fault(now);
 }
 
-/// Handles a name that is reused by another node or incarnation. The second message cannot be tracked, and
-/// may hide the loss of the first, which makes the run ambiguous. But many programs restart their numbering
-/// after a restart, so reuse by the same node only warns once the first message has spread.
+/// Handles a message name that another node, or a later incarnation, uses again. The second message cannot be
+/// tracked, and its delivery may hide the loss of the first, so the run cannot tell whether writes were lost
+/// (`history::Ambiguity`). But many programs restart their numbering after a restart. So if the same node
+/// reuses a name after the first message has reached all nodes, that gives only a warning.
 void OwnMessages::note_reused_name(NodeId node, const std::string& name, const Message& first) {
   if (history_.phase().phase >= history::Phase::end) return;
   const bool may_hide_loss =
@@ -90,9 +91,9 @@ void OwnMessages::note_reused_name(NodeId node, const std::string& name, const M
         .node = node});
 }
 
-/// Marks the run as ambiguous if the last write, at time `last`, came before a fault that was meant to
-/// overlap the writes. The program may generate messages faster than the scenario planned, or may have
-/// stopped.
+/// Records that the run cannot prove a pass (`history::Ambiguity`) if the last write, at time `last`, came
+/// before a fault that was meant to overlap the writes. The program may generate messages faster than the
+/// scenario planned, or may have stopped.
 void OwnMessages::note_missed_fault(Tick last) {
   const Duration planned = static_cast<Duration>(scenario_.publish.versions) * scenario_.publish.interval;
   const auto missed = std::ranges::find_if(scenario_.faults, [&](const scenario::Fault& fault) {
@@ -119,8 +120,8 @@ void OwnMessages::note_early(NodeId node, const std::string& name) {
     readers.push_back(node);
 }
 
-/// With `one_process`, nothing is credited, since the messages come from the program's initiator, which is
-/// not a node.
+/// If one process hosts all nodes (`one_process`), this does nothing. The messages then come from a publisher
+/// inside that process, which is not a node.
 void OwnMessages::credit_origins(const Watcher& read) {
   const history::ObservedVersions& observed = history_.observed_versions();
   for (; shown_ < observed.versions() && !scenario::has_one_process(scenario_); ++shown_)

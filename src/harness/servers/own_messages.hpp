@@ -28,12 +28,13 @@ class OwnMessages {
 
   std::optional<VersionIndex> find(const std::string& name) const;
 
-  /// Records that a followed `read` of `node` has shown a name that is not a write yet. Its origin may log it
-  /// later, and the delivery is then credited.
+  /// Records that `node` has reported receiving the message `name`, in its log or a streamed response, before
+  /// the message's origin has logged it. If the origin logs it later, the delivery to `node` is counted then.
   void note_early(NodeId node, const std::string& name);
 
-  /// Credits each new message to its origin node, since a followed `read` may show only the messages of other
-  /// nodes. Call this after the nodes have run.
+  /// Records that each new message's origin node has that message. This is needed if `read` watches a log or
+  /// a streamed response, which may show only the messages from other nodes. Call this after the nodes have
+  /// run.
   void credit_origins(const Watcher& read);
 
   /// Call this when the run stops waiting for messages. Adds a warning if the program stopped generating them
@@ -61,7 +62,8 @@ class OwnMessages {
   history::History& history_;
   std::function<void()> on_write_;
   Watcher watcher_;
-  // By name, all messages up to the last one that became a write.
+  // By name, the messages that origins have logged, until the run has all its versions. Those from before
+  // time 0 are included, but are not versions.
   std::map<std::string, Message> messages_by_name_;
   std::map<std::string, std::vector<NodeId>> early_;
   bool has_warned_ = false;

@@ -56,7 +56,9 @@ PacketNetwork::PacketNetwork(const scenario::Scenario& scenario, std::vector<hos
       sent_by_(scenario.cluster.nodes),
       senders_(scenario.cluster.nodes) {}
 
-/// Held packets and the inbox use run time, like everything that faults see, so their times are converted.
+/// Returns the earliest cluster time at which something is due: a packet arrives, a fault releases a packet
+/// that it has held back, a slow node takes a packet from `inbox_`, or a timer of a network stack fires. Held
+/// packets and `inbox_` use run time, so `began_` is added to convert their times.
 Tick PacketNetwork::next() const {
   Tick next = std::min(network_.faults().holds().next(), inbox_.next());
   if (next != kNever) next += began_;
@@ -74,8 +76,9 @@ void PacketNetwork::set_slow(NodeId node, faults::Slowdown& by, bool is_slow, Ti
   inbox_.attention_changed(node, now - began_);
 }
 
-/// If every dropping fault drops whole HTTP requests, the packets of HTTP connections were never at risk. The
-/// measured loss rate leaves them out.
+/// Returns the number of packets that no fault could drop, which the measured loss rate leaves out. If every
+/// fault that drops traffic drops whole HTTP requests, these are the packets of HTTP connections. Otherwise
+/// there are none.
 std::uint64_t PacketNetwork::spared_packets() const {
   std::uint64_t spared = 0;
   for (const scenario::Fault& fault : scenario_.faults) {
@@ -93,9 +96,9 @@ void PacketNetwork::collect(Tick now) {
     for (Packet& packet : machine->take_packets()) send(std::move(packet), now);
 }
 
-/// Returns the nodes between which a packet travels. With `one_process`, a packet in either direction belongs
-/// to the node that owns one of its ports. If no node does, the packet is not between nodes, and the result
-/// is empty.
+/// Returns the nodes between which a packet travels. If one process hosts all nodes (`one_process`), a packet
+/// in either direction belongs to the node that owns one of its ports. If no node does, the packet is not
+/// between nodes, and the result is empty.
 std::optional<PacketNetwork::Link> PacketNetwork::link_of(const Packet& packet) const {
   const scenario::Server& server = *scenario_.programs.server;
   if (!server.one_process) {
@@ -158,8 +161,8 @@ void PacketNetwork::send(Packet packet, Tick now) {
   carried_.drop(what);
 }
 
-/// Prepares `batch_` for one packet. The packet's latency and the decisions of faults depend on its identity,
-/// which is its link, its series, and its sequence number in that series.
+/// Prepares `batch_` for one packet. The random draws for the packet's latency and for the decisions of
+/// faults are keyed by its link, its class of traffic `series`, and its sequence number within both.
 void PacketNetwork::address(ContentId what, const Link& link, Series series, Tick now) {
   const std::size_t nodes = scenario_.cluster.nodes;
   const std::size_t from = link.from == kInitiator ? nodes : link.from;
@@ -171,8 +174,9 @@ void PacketNetwork::address(ContentId what, const Link& link, Series series, Tic
 }
 
 /// Applies random loss to the IP fragments of a large datagram. As in Linux, losing any fragment loses the
-/// datagram. Returns the fault that dropped a fragment, or kNoFault. If the other fragments all pass, the
-/// last one is not drawn here: the caller applies the faults to the datagram itself in its place.
+/// datagram. Returns the fault that dropped a fragment, or kNoFault. If all fragments but the last pass, this
+/// function does not decide on the last one: the caller then applies the faults to the whole datagram, which
+/// stands for that fragment.
 FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link,
                                                  Tick now) {
   constexpr std::size_t kHeaderOfUdp = 8;

@@ -34,8 +34,8 @@ namespace hearsay::harness {
 
 class PacketNetwork {
  public:
-  /// Callbacks, each of which may be empty. With `one_process`, the node `to` is derived from the port, and
-  /// `from` is kInitiator.
+  /// Callbacks, each of which may be empty. If one process hosts all nodes (`one_process`), the node `to` is
+  /// derived from the port, and `from` is kInitiator, since the sender is unknown.
   struct Hooks {
     /// Whether a node is up. A packet for a node that is down counts as failed, but its machine still
     /// receives it.
@@ -54,7 +54,7 @@ class PacketNetwork {
     /// Called with each datagram, and the body of each complete HTTP request, that reaches a node that is up.
     std::function<void(NodeId to, std::string_view bytes)> payload = {};
 
-    /// Receives all packets, if it keeps a run log.
+    /// If not null, receives all packets for the run's debugging record (`metrics::RunLog`), if it keeps one.
     Inspector* inspector = nullptr;
     Tick date = 0;  ///< The date at cluster time 0, for the timestamps of captured packets.
   };
@@ -101,7 +101,9 @@ class PacketNetwork {
   /// The number of HTTP requests since time 0, including the dropped ones.
   std::uint64_t requests() const { return requests_; }
 
-  /// See `Transport::spared_packets` and `Transport::fragments`.
+  /// `spared_packets` counts the packets that no fault could drop, because the faults drop whole HTTP
+  /// requests instead. `fragments` counts the IP fragments that faults have seen and dropped, except one per
+  /// datagram, which counts as a message.
   std::uint64_t spared_packets() const;
 
   const metrics::Loss& fragments() const { return fragments_; }
@@ -157,7 +159,8 @@ class PacketNetwork {
   Tick began_ = kNever;
   Streams streams_;
   PacketRunLog run_log_;
-  // The run log number of each packet that is not yet queued, by content id and copy.
+  // The `Arrival::number` of each packet that is not yet in `in_flight_`, by its id in `carried_` and its
+  // copy number (a fault may duplicate it).
   std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t> numbers_;
   SharedPool<Carried> carried_;
   std::multimap<Tick, Arrival> in_flight_;  // By arrival time; ties are in sending order.

@@ -1,6 +1,7 @@
 #pragma once
 
-// Records the packets of servers in the run log, both as messages and as a pcap capture.
+// Records the packets of servers in the run log, the debugging record that `Inspector` keeps for reports.
+// Each packet appears both in its list of messages and in a pcap capture.
 
 #include <cstdint>
 #include <map>
@@ -42,8 +43,9 @@ class PacketRunLog {
   /// Notes that `fault` drops the HTTP request that begins in this packet, or its response.
   void takes(const Packet& packet, FaultId fault);
 
-  /// Records `bytes` as a dropped message: the part of the packet that was removed because of the fault that
-  /// `takes` noted for its connection.
+  /// Records `bytes` as a dropped message. They are the part of `packet` that was removed when a fault
+  /// dropped an HTTP request or response. That fault is the one that was last passed to `takes` for this
+  /// connection.
   void add_taken(Packet packet, std::string bytes, const Sending& sending);
 
   void arrived(std::uint64_t number, Tick at, bool fails, FaultId garbled_by);

@@ -68,8 +68,9 @@ std::uint64_t Requests::work() {
     if (request->is_over) timed_out_.erase(request->node);
     if (!request->is_over && request->gives_up() <= cluster_.now()) {
       give_up(*request);
-      // A response in the log has no end marker. So if the server has read its input, a timeout may be a
-      // negative response, and does not mark the node as unresponsive.
+      // The response to a request on standard input comes in the server's log, where it has no end marker. So
+      // if the server has read its input, a timeout may just mean "no", and does not mark the node as
+      // unresponsive.
       const bool was_read = request->is_input() && cluster_.program(request->node).standard().has_read_all();
       if (!request->failure.empty() && !request->says_no && !was_read) timed_out_.insert(request->node);
     }
@@ -86,8 +87,8 @@ std::uint64_t Requests::work() {
 void Requests::read_sent_responses(NodeId node) {
   for (auto request = requests_.begin(); request != requests_.end();) {
     const bool is_write = request->key == "write" || request->key == "delete";
-    // A `send` without `match` is acknowledged by the server closing the connection. An exit closes it too,
-    // so that proves nothing once the program has ended.
+    // A raw TCP request (`send`) without a `match` pattern counts as acknowledged when the server closes the
+    // connection. An exit closes it too, so that proves nothing once the program has ended.
     const bool is_conclusive =
         cluster_.runs(node) || request->must_match != nullptr || request->http || request->command;
     if (request->node == node && request->began != kNever && !request->is_over && is_write && is_conclusive)
@@ -277,7 +278,8 @@ void Requests::work_on_socket(Request& request) {
 void Requests::take_http(Request& request, std::string_view bytes) {
   HttpResponse& http = *request.http;
   const std::string body = http.take(bytes);
-  // The key is absent, which is a successful, empty response.
+  // For a read of one key of a key-value server, these statuses mean that the key is absent. That is a
+  // successful, empty response.
   if (request.request->reads_each_key && (http.status() == 404 || http.status() == 410)) {
     request.is_over = http.is_complete() || bytes.empty();
     return;
@@ -362,8 +364,8 @@ void Requests::filter_response(Request& request) {
                                     : fmt::format("the answer is not JSON ({})", results.error);
 }
 
-/// Applies the request's `json` pointer to a document. A followed response has one document per line, and its
-/// lines that are not JSON are skipped.
+/// Passes on the part of the JSON `text` that the request's JSON pointer, `json`, selects. An endless,
+/// streamed response has one document per line, and its lines that are not JSON are skipped.
 void Requests::on_json(Request& request, std::string_view text) {
   const auto lines = lines_at(text, request.request->json.value());
   if (!lines && !request.follows())

@@ -1,8 +1,10 @@
 #pragma once
 
-// Executes the requests of clients to servers, asynchronously. A request runs a command, makes an HTTP
-// request, or sends bytes over TCP or to the server's standard input. It executes on the machine of its node,
-// so network faults affect only what a command sends to other machines.
+// Executes the requests of clients to servers, asynchronously. The description gives each request one form:
+// it runs a command (`run`), makes an HTTP request (`http`), or sends bytes over TCP (`send`) or to the
+// server's standard input (`stdin`). It may also give a pattern `match` and a jq filter for the response. A
+// request executes on the machine of its node, so network faults affect only what a command sends to other
+// machines.
 
 #include <cstddef>
 #include <cstdint>
@@ -59,7 +61,8 @@ class Requests {
   void send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                     const Cluster::Details& details, Duration timeout, Done done);
 
-  /// Like `send_command`, for a command of the operator. The run log also records the text of the request.
+  /// Like `send_command`, for an operator's action or another administrative request. The text of the request
+  /// is also recorded for reports, through the `Inspector`.
   void operate(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                const Cluster::Details& details, Duration timeout, Done done);
 
@@ -112,11 +115,14 @@ class Requests {
     return errors_of_lines_.contains(&request) ? errors_of_lines_.at(&request) : "";
   }
 
-  /// The cluster time at which `work` must next be called. It must also be called whenever a server has run.
+  /// Returns the earliest cluster time at which an open request needs `work`: to be started, to time out, or
+  /// to let its command continue. Returns kNever if there is none. A response can arrive at any time, so the
+  /// caller must also call `work` whenever a server has run.
   Tick next() const;
 
-  /// Advances all requests, and calls the callbacks of those that complete. Returns the work done, in steps.
-  /// Throws `CannotRun` if a command does not exist.
+  /// Advances all requests, and calls the callbacks of those that complete. Returns the cost of that for the
+  /// run's work budget, in units of about one wakeup of a program. Throws `CannotRun` if a command does not
+  /// exist.
   std::uint64_t work();
 
  private:
@@ -132,7 +138,8 @@ class Requests {
     const scenario::Pattern* last_line = nullptr;
     std::function<void(const Response&)> inquirer = {};
 
-    // While set, lines are skipped until one matches this pattern, which confirms the login.
+    // While set, response lines are skipped until one matches this pattern, with which the server confirms
+    // the description's `login`.
     const scenario::Pattern* login = nullptr;
     Tick began = kNever;
     std::unique_ptr<host::Node> command = {};
@@ -149,7 +156,8 @@ class Requests {
     bool is_operation = false;
     bool says_no = false;
     bool fits = false;
-    // Whether the filter gave false or null, although `needs_only_truths` forbids that.
+    // Whether the request's jq filter gave false or null as one of its results, although all of them must be
+    // true, as for an invariant (`RequestSpec::needs_only_truths`). The request then fails.
     bool has_false_result = false;
     std::string filter_error = {};
     bool has_last_line = false;

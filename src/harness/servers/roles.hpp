@@ -23,7 +23,8 @@ class Roles {
   Roles(const scenario::Server& server, const Cluster& cluster, Requests& requests,
         const history::History& history);
 
-  /// See `workload::Client::ask_for` and `workload::Client::holders`.
+  /// `ask` queries each node that can respond whether it has the role `name`. `holders` returns the nodes
+  /// that have it, or null until all have responded.
   void ask(const std::string& name);
   const workload::Client::Holders* holders(const std::string& name) const;
 

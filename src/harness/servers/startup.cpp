@@ -48,9 +48,10 @@ void Startup::on_output(NodeId node, std::string_view line) {
   std::ranges::for_each(results.lines, take);
 }
 
-/// Queries a node's identity as early as is safe. The node may need its peers to become ready, while they
-/// need its identity to start. So a request to its port is sent as soon as it listens. A command waits until
-/// the node is ready, since it might otherwise read a file of an earlier incarnation.
+/// Queries a node's identity, the name that it generates for itself, as early as is safe. The node may need
+/// its peers to become ready, while they need its identity to start. So if the query is a request to the
+/// node's port, it is sent as soon as the node listens. If it is a command, it waits until the node is ready,
+/// since it might otherwise read a file of an earlier incarnation.
 void Startup::identify(NodeId node) {
   if (!cluster_.identities().is_awaited(node)) return;
   const scenario::RequestSpec::Form form = cluster_.server(node).identity.value().form;

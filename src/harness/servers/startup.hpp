@@ -1,7 +1,8 @@
 #pragma once
 
-// Detects when servers become ready, and runs their `setup` request. A server that has the request `identity`
-// is ready only once it has reported its identity.
+// Detects when servers become ready, and runs their `setup` request. If the description has the request
+// `identity`, which reads a name that the server generates for itself, a server is ready only once it has
+// reported that name.
 
 #include <functional>
 #include <map>
@@ -57,14 +58,15 @@ class Startup {
   Tick all_ready_at() const { return all_ready_at_; }
   bool is_set_up() const { return has_set_up_ && pending_setups_.empty(); }
 
-  /// Whether the cluster is still waiting for this node to become ready. It does not wait for a finished job.
+  /// Whether the cluster is still waiting for this node to become ready. It does not wait for a one-off job
+  /// that has finished.
   bool is_awaited(NodeId node) const;
 
   /// Returns a clause for an error message that says why a starting node is not ready.
   std::string why_not_ready(NodeId node) const;
 
-  /// Returns log lines to append to that error message: the near misses of the `ready` pattern, or else the
-  /// tail of the node's log.
+  /// Returns log lines to append to the message of `why_not_ready`: those that come closest to matching the
+  /// `ready` pattern, or else the tail of the node's log.
   std::string lines_of(NodeId node) const;
 
  private:

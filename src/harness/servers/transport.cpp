@@ -72,8 +72,9 @@ class ServerTransport final : public Transport {
   void collect() override { packet_network_.collect(cluster_.now()); }
   void woke(NodeId node) override { client_.woke(node); }
 
-  /// Servers send packets all the time, but seldom change a file. So half of the kills ignore packets, and
-  /// wait for a file change.
+  /// Prepares a kill that strikes just before the server sends a packet or changes a file, and returns how
+  /// long it may wait for that. Servers send packets all the time, but seldom change a file. So half of these
+  /// kills ignore packets, and wait for a file change.
   Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
     const bool only_files = one_in(2);
     cluster_.program(node).stop_before([only_files, one_in = std::move(one_in)](bool changes_file) {
@@ -128,15 +129,16 @@ class ServerTransport final : public Transport {
     return causes_.explained(error, have_talked(), has_any_packet());
   }
   void stop_programs(const metrics::ProgramResult& run_result) override {
-    // Skip this check if the run is already ambiguous: two messages with the same name would look like shared
-    // data.
+    // Skip `refuse_shared_data` if the description is already known to be wrong. For example, two writes with
+    // the same name would look like data that passed through a shared file.
     if (run_result.description_error.empty()) refuse_shared_data();
     refuse_nodes_that_cannot_meet(run_result);
     client_.stop_servers(run_result);
   }
 
-  /// The sampling unit is the run: Hearsay cannot parse the packets, so versions may have travelled together.
-  /// For a fault on name resolution, the hits are lookups.
+  /// Adds the servers' measurements to `outcome`. For the statistics, a whole run counts as one sample:
+  /// Hearsay cannot parse the packets, so versions may have travelled together, and are not independent. For
+  /// a fault on name resolution, the hits are DNS lookups instead of packets.
   void complete(metrics::Outcome& outcome) const override {
     outcome.unit = metrics::SamplingUnit::run;
     outcome.trace_digest = packet_network_.digest();
@@ -173,8 +175,8 @@ class ServerTransport final : public Transport {
       throw CannotRun("no node has sent anything to another one, so there is no cluster to test");
   }
 
-  /// Records the ports on which nodes listen, and the node whose name was looked up most often. The first
-  /// node of each group represents the whole group.
+  /// Records the ports on which nodes listen, and the node whose name was looked up most often. Of the nodes
+  /// that share a description, only the first one's ports are recorded.
   void add_traffic(metrics::ProgramResult::Traffic& traffic) const {
     std::set<const scenario::Server*> seen;
     for (NodeId node = 0; node < cluster_.nodes(); ++node)
@@ -297,7 +299,7 @@ std::string identity_of_run(const scenario::Scenario& scenario) {
   if (const scenario::Member* faults = scenario.written ? scenario.written->find("fault") : nullptr;
       faults != nullptr && !scenario.faults.empty())
     text += scenario::toml_lines({{*faults}});
-  // The main run may still be using its directory.
+  // A follow-up run needs another directory, since the main run may still be using its own.
   if (scenario.plan.limits.follow_up_level == scenario::FollowUpLevel::least && scenario.plan.traced.empty())
     text += " again";
   return text;

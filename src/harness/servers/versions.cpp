@@ -74,7 +74,8 @@ bool Versions::needs_first_read(NodeId node) const {
          watcher_.failure(node).empty();
 }
 
-/// Returns the run time from which the node's subscription is assumed to be active, or kNever if it has none.
+/// If `read` is a subscription, which streams each change instead of being polled, returns the run time from
+/// which it is assumed to be active on the node. Returns kNever if the node has no subscription.
 Tick Versions::followed_from(NodeId node) const {
   constexpr Duration kToSubscribe = 100 * kMillisecond;
   const Tick since = watcher_.follows_since(node);
@@ -82,9 +83,9 @@ Tick Versions::followed_from(NodeId node) const {
                          : since + (watcher_.ask(node).text.empty() ? 0 : kToSubscribe) - cluster_.began();
 }
 
-/// Records that a subscription has started or ended. A gap in a subscription makes missing versions
-/// unobserved instead of lost. But a server may close an idle subscription, so in a fault-free run a gap is
-/// ignored if all versions are already overdue.
+/// Records that the node's subscription has started or ended. While it is interrupted, versions may arrive
+/// unseen, so a missing version then does not count as lost. But a server may close an idle subscription. So
+/// in a fault-free run, an interruption is ignored if the deadlines of all versions have already passed.
 void Versions::note_subscription(NodeId node) {
   const history::ObservedVersions& observed = history_.observed_versions();
   const bool are_all_overdue =
@@ -107,8 +108,8 @@ Tick Versions::may_begin() const {
 // ---- Writes.
 
 void Versions::write(const Operation& operation) {
-  // Delay of the read after one of the new writes at the end of the run. If that read shows the write,
-  // another write is often unnecessary.
+  // How long after one of the new writes the polled nodes are read. If that read shows the write, the phase
+  // often needs no further write.
   constexpr Duration kToSpread = 900 * kMillisecond;
   history_.add(open_[operation.number] = operation);
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
@@ -248,9 +249,10 @@ bool Versions::was_written(Version version, std::string_view key) const {
   return !write.deletes && (key.empty() || key.contains(fmt::to_string(write.key)));
 }
 
-/// Handles a number that a read has shown, but that nobody wrote. Depending on the circumstances, that makes
-/// the run ambiguous, is an error in the description, or is a finding. Each number is reported once, however
-/// many nodes show it.
+/// Handles a number that a read has shown, but that nobody wrote. There are three outcomes. If the number
+/// could be mistaken for a write, the run cannot tell which writes the nodes have (`history::Ambiguity`). If
+/// the description's `read` is the likely cause, this throws `CannotRun`. Otherwise it adds a finding. Each
+/// number is reported once, however many nodes show it.
 void Versions::note_stray(NodeId node, Version value, const std::string& number) {
   const scenario::RequestSpec& read = watcher_.ask(node);
   const std::size_t max = read.takes_any_number ? 1 : 20;

@@ -21,9 +21,9 @@ class Versions {
   Versions(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
            history::History& history);
 
-  /// Whether the scenario needs this object: clients write, or `read` is a subscription. A subscription is
-  /// opened even in a run without writes, since a node may take part in the gossip only while it has a
-  /// subscriber.
+  /// Whether the scenario needs this object: clients write, or `read` is a subscription, a request whose
+  /// response streams forever. A subscription is opened even in a run without writes, since a node may take
+  /// part in the gossip only while it has a subscriber.
   static bool are_needed(const scenario::Scenario& scenario);
 
   /// Whether clients write in the load phase. If not, reads are evaluated only for the new writes at the end
@@ -44,8 +44,9 @@ class Versions {
   void write(const history::Operation& operation);
   bool has_open_writes() const { return !open_.empty(); }
 
-  /// Notes that the node has run or has received a packet, so it may have new versions. If it is missing one,
-  /// a timed run reads it soon, regardless of the interval `every`. That makes the latencies accurate.
+  /// Notes that the node has run or has received a packet, so it may have new versions. If it is missing one
+  /// and the run measures latency (`clients.timed`), the node is read soon, ahead of the polling interval
+  /// `read.every`. That makes the latencies accurate.
   void mark_dirty(NodeId node);
 
   /// Completes the node's open writes with an unknown result. The caller cancels the node's requests.

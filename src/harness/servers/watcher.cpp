@@ -31,9 +31,10 @@ std::vector<std::string_view> found_beside(std::size_t group, const scenario::Pa
   return found;
 }
 
-/// Returns the node names that `pattern` finds in `text`. If both `pattern` and the request's `other` pattern
-/// have a capture group named "life", its capture goes to `incarnation`. Otherwise that group is an ordinary
-/// one.
+/// Returns the node names that `pattern` finds in `text`. `pattern` and `other` are the request's two
+/// patterns, for live and for dead members, in either order. If both have a capture group named "life", that
+/// group identifies the member's incarnation, and its capture goes to `incarnation`. Otherwise that group is
+/// an ordinary one.
 std::vector<std::string_view> names_in(const scenario::Pattern& pattern, const scenario::Pattern& other,
                                        std::string_view text, std::string& incarnation) {
   const std::optional<std::size_t> index = pattern.group_named(scenario::kIncarnation);
@@ -230,8 +231,8 @@ void Watcher::take_line(NodeId node, std::string_view line) {
   if (follows(node)) hooks_.saw(change);
 }
 
-/// With `one_process`, all nodes share one log, so the pattern's capture group "port" says which node a line
-/// is about.
+/// Handles a log line when one process hosts all nodes (`one_process`). They share one log, so the pattern's
+/// capture group "port" says which node the line is about.
 void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_view text) {
   std::string port;
   const std::vector<std::string_view> found =
@@ -243,8 +244,9 @@ void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_vie
   hooks_.saw(change);
 }
 
-/// Handles a log line that lists several items (the key `list`). For `members`, the list is the complete
-/// view. For `read`, it only adds versions, as any other log line does.
+/// Handles `list`, the part of a log line that the request's pattern `list` has captured, and that holds
+/// several items. For the request `members`, it is the node's complete view. For `read`, it only adds
+/// versions, as any other log line does.
 void Watcher::take_list(NodeId node, std::string_view list) {
   Matches all = {.node = node, .is_complete = key_ == "members", .asked = cluster_.now()};
   for (const std::string_view each : request_of_node_[node]->match.all_in(list))

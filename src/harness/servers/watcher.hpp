@@ -25,11 +25,14 @@ struct Matches {
   NodeId node = 0;
   std::vector<std::string> found = {};
   bool is_complete = false;
-  bool is_gone = false;  ///< Whether the pattern `gone` matched, instead of `match`.
-  Tick asked = 0;        ///< When the request was sent, in cluster time.
+  /// Whether the pattern `gone`, which reports that a member has died or left, matched instead of `match`.
+  bool is_gone = false;
+  Tick asked = 0;  ///< When the request was sent, in cluster time.
   /// For a map, the key of each element of `found`, if the keys are known.
   std::vector<std::string> keys = {};
-  std::string incarnation = {};  ///< What the pattern's capture group named "life" matched, if any.
+  /// A token that identifies the peer's incarnation: what the pattern's capture group named "life" matched,
+  /// if any.
+  std::string incarnation = {};
   /// When `mark_dirty` was first called since the previous response; kNever if it was not.
   Tick dirty_since = kNever;
 };
@@ -51,7 +54,7 @@ class Watcher {
     std::function<void(NodeId, Tick, const Requests::Response&)> answered = {};
     /// A temporary lower bound on the interval `every`. May be empty.
     std::function<Duration(NodeId)> min_period = {};
-    /// Whether the cluster is waiting for a repair, so that polling may back off.
+    /// Whether the cluster has been incorrect for so long that polling may back off. May be empty.
     std::function<bool()> is_stuck = {};
     std::uint32_t keys = 0;  ///< The number of keys, for a request that reads each key of a map separately.
   };
@@ -89,8 +92,8 @@ class Watcher {
   /// Notes that the node's state may have changed, and schedules a poll for at least `gap` after the previous
   /// one.
   void mark_dirty(NodeId node, Duration gap);
-  /// Schedules an early poll while a metric is timing a violation that began at `since`. The interval is
-  /// about a quarter of the violation's duration so far. The seed varies that fraction, so that the
+  /// Schedules an early poll, to measure precisely when a violation that began at `since` ends. The interval
+  /// is about a quarter of the violation's duration so far. The seed varies that fraction, so that the
   /// measurement errors of many runs average out.
   void poll_soon(NodeId node, Tick since);
 
@@ -119,7 +122,7 @@ class Watcher {
   bool saw_an_end() const { return saw_an_end_; }
 
   /// Returns a sentence for an error message that explains why the request has found nothing useful, with the
-  /// near misses. `wanted` describes what it should have found.
+  /// lines that came closest to matching. `wanted` describes what it should have found.
   std::string why_nothing(std::string_view wanted) const;
 
   /// Returns a warning text if the request has the pattern `gone`, and that has never matched. Otherwise
