@@ -45,8 +45,8 @@ class Client : public history::Observer {
   virtual bool ask_to_leave(NodeId /*node*/) { return false; }
   virtual void act(NodeId /*node*/, const std::string& /*action*/, std::optional<NodeId> /*target*/) {}
 
-  /// The nodes that hold a role. If a node's response names another node that the role refers to, that node
-  /// is the value.
+  /// The nodes that hold a role, such as leader or replica. Each maps to the node that its response names for
+  /// that role, if any, such as the primary of a replica.
   using Holders = std::map<NodeId, std::optional<NodeId>>;
 
   /// Asks each node that can respond whether it holds a role. `holders` returns null until all have
@@ -57,7 +57,8 @@ class Client : public history::Observer {
   /// Whether some node is up but cannot be queried now. The run must not end while that is so.
   virtual bool misses_a_node() const { return false; }
 
-  /// Whether the client is still timing an action. The run must not end while that is so.
+  /// Whether the client is still measuring if an operator's action meets its time bound. The run must not end
+  /// while that is so.
   virtual bool is_timing() const { return false; }
 
   /// Queries the current state of each node. Called when a round has ended.
@@ -78,7 +79,8 @@ class Client : public history::Observer {
   virtual bool has_observed_nothing() const { return false; }
   virtual std::optional<std::string> why_nothing_observed() const { return std::nullopt; }
 
-  /// Whether the servers have neither acknowledged a write over HTTP nor denied access. See `WritesFail`.
+  /// Whether writes are HTTP requests, none was acknowledged, and none was refused for missing credentials. A
+  /// fault-free run then throws `WritesFail` instead of a plain `CannotRun`.
   virtual bool do_writes_fail() const { return false; }
 };
 

@@ -9,7 +9,8 @@
 namespace hearsay::workload {
 namespace {
 
-// The default limit on reads. Reading a set costs as much as all the writes before it.
+// The default limit on the number of reads. They are expensive, since each read of a set returns all values
+// written so far.
 constexpr std::uint64_t kUsualReads = 1'000;
 // A read that is overdue by more than this is dropped, so that unanswered reads do not delay the writes.
 constexpr Duration kLatestRead = 2 * kSecond;
@@ -19,7 +20,8 @@ bool has_jitter(const scenario::Scenario& scenario) {
 }
 
 /// Returns the windows of the faults that must each overlap a write. This applies only if the scenario leaves
-/// the number of writes at its default. The window that ends first is last.
+/// the number of writes at its default. The result is sorted by descending end time, so the window that ends
+/// first is at the back.
 std::vector<Generator::FaultSpan> spans_to_meet(const scenario::Scenario& scenario) {
   std::vector<Generator::FaultSpan> spans;
   for (const scenario::Fault& fault : scenario.faults)
@@ -40,7 +42,9 @@ bool aims_at_writes(const scenario::Scenario& scenario) {
   });
 }
 
-/// Writes without jitter need a wait of up to one write interval to cover all phases of a timer.
+/// The wait varies with the seed, so that across seeds the writes meet the program's timers in every phase.
+/// If writes come at exact multiples of their interval, and not at random times, that needs a range of waits
+/// as long as one interval.
 Duration idle_time(const scenario::Scenario& scenario) {
   constexpr Duration kUnit = 5 * kSecond;  // A multiple of the periods of most timers.
   constexpr Duration kMax = kMinute;
@@ -97,8 +101,8 @@ double Generator::place_of_write() const {
 
 bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < place_of_write(); }
 
-/// Returns the next write as it was recorded, if the run replays a schedule and the next operation is a
-/// write. Otherwise returns null.
+/// If the run repeats the timing of an earlier run, and the next operation is a write, returns the time and
+/// node that this write had in that run. Otherwise returns null.
 const Schedule::Write* Generator::scheduled() const {
   const std::optional<Schedule>& schedule = scenario_.plan.follows;
   return schedule && written_ < schedule->writes.size() && !reads_next() ? &schedule->writes[written_]

@@ -59,7 +59,8 @@ class Generator final : public history::Observer {
     return makes_messages_ && !is_stopped_ && written_ < scenario_.publish.versions;
   }
 
-  /// When a program that makes its writes itself last made one that counts for the run.
+  /// For a program that makes its writes itself: the time of its latest write that counts as a version of the
+  /// run.
   Tick last_message() const { return last_message_; }
 
   /// Keeps clients from starting operations between two rounds. `resume` delays all remaining operations by
@@ -90,7 +91,8 @@ class Generator final : public history::Observer {
   std::vector<NodeId> asked_;                            // The nodes that have clients.
   std::vector<std::deque<std::uint32_t>> free_;          // By node: the ids of its idle clients.
   std::map<std::uint64_t, history::Operation> waiting_;  // The operations in flight, by `Operation::number`.
-  // The remaining reads, as times in units of the write interval. The next read is last.
+  // The times of the remaining reads, in units of the write interval. They are in descending order, so the
+  // next read is at the back.
   std::vector<double> reads_;
   std::vector<FaultSpan> faults_without_write_;  // The faults during which no write has begun yet.
   KeyChooser keys_{scenario_, asked_.size()};
@@ -108,7 +110,8 @@ class Generator final : public history::Observer {
 /// of waits, and seed 1 gets the shortest.
 Duration idle_time(const scenario::Scenario& scenario);
 
-/// Whether some fault has explicit times, and so may target a particular write. Writes then have no jitter.
+/// Whether some fault has explicit times, and so may be meant to hit a particular write. Each write is then
+/// made exactly at the end of its interval, instead of at a random time within it.
 bool aims_at_writes(const scenario::Scenario& scenario);
 
 /// Returns the nodes to which clients write.

@@ -10,7 +10,8 @@
 namespace hearsay::workload {
 namespace {
 
-// The most writes with distinct deltas. Integers up to 2^53 are exact in every language.
+// The most writes to a counter that can each add a different power of two. Integers up to 2^53 are exact in
+// every language.
 constexpr std::uint64_t kMaxDistinct = 52;
 
 }  // namespace

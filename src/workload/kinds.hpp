@@ -55,8 +55,8 @@ const Kind& kind_of(const scenario::Scenario& scenario);
 /// Returns what the scenario reader needs to know about the Maelstrom workloads.
 std::vector<scenario::KnownWorkload> known_workloads();
 
-/// Whether the delta of version n is 2^(n - 1) or its negative. A sum then identifies the versions that it
-/// includes.
+/// Whether the workload is a counter to which version n adds 2^(n - 1) or its negative. A sum then identifies
+/// the versions that it includes.
 bool has_distinct_deltas(const Kind& kind, const scenario::Scenario& scenario);
 
 /// Whether the run has extra reads that measure latency. A counter with small positive and negative deltas

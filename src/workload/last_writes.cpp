@@ -22,17 +22,17 @@ NodeId LastWrites::accepting_nodes() const {
   return static_cast<NodeId>(std::ranges::count_if(asked_, [this](NodeId node) { return has_taken(node); }));
 }
 
-/// Returns the key to which the new writes of `node` go, or 0 unless the server is a map. Two nodes share a
-/// key if their ids differ by a multiple of the number of keys. With owned keys, each node uses the first key
-/// that it owns.
+/// Returns the key to which the new writes of `node` go, or 0 unless the server is a key-value map. Two nodes
+/// share a key if their ids differ by a multiple of the number of keys. If each key belongs to one node
+/// (`owned = true`), a node uses the first key that it owns.
 std::uint32_t LastWrites::key_of(NodeId node) const {
   if (!scenario::is_map(scenario_)) return 0;
   const auto writer = static_cast<NodeId>(std::ranges::lower_bound(asked_, node) - asked_.begin());
   return 1 + (scenario_.programs.owned ? writer : node % scenario_.publish.keys);
 }
 
-/// Whether `node` accepts writes, but has acknowledged fewer than wanted. A node may refuse some writes, so
-/// it is sent up to twice the wanted number.
+/// Whether `node` accepts writes, but has acknowledged fewer than the test of their delivery needs
+/// (`Arrivals::wanted`). A node may refuse some writes, so it is sent up to twice that number.
 bool LastWrites::has_too_few(NodeId node) const {
   const history::Arrivals& arrivals = history_.arrivals();
   return has_taken(node) && arrivals.taken(node) < arrivals.wanted(node) &&

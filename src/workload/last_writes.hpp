@@ -12,8 +12,9 @@
 
 namespace hearsay::workload {
 
-/// Sends writes to each node that has a client, one at a time, until the node accepts one. During an
-/// `ArrivalWait`, a node gets as many writes as `Arrivals::wanted` returns.
+/// Sends writes to each node that has a client, one at a time, until the node accepts one. Later, the run may
+/// wait for new writes to spread (`history::ArrivalWait`). A node then gets further writes, until it has
+/// acknowledged as many as `history::Arrivals::wanted` returns.
 class LastWrites final : public history::Observer {
  public:
   /// `scenario` and `history` must outlive this object.
@@ -29,7 +30,7 @@ class LastWrites final : public history::Observer {
   NodeId nodes() const;
   NodeId accepting_nodes() const;
 
-  /// Whether some node still needs more writes in the current wait.
+  /// Whether some node must acknowledge more writes before the current wait for them to spread can end.
   bool needs_more() const;
 
   /// Returns the smallest number of finished attempts among the running nodes that have accepted no write.

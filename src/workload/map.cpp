@@ -22,8 +22,9 @@ MapOperation access_of(const scenario::Scenario& scenario, Version version) {
           .races = races};
 }
 
-/// With n owners, the first one owns the keys 1, 1 + n, 1 + 2n, and so on. An owner deletes only a key that
-/// it has set, so that each delete leaves a tombstone.
+/// With `owned = true`, each key belongs to one of the n nodes that take writes: the first owns the keys 1, 1
+/// + n, 1 + 2n, and so on. An owner deletes only a key that it has set, so that each delete leaves a
+/// tombstone.
 void KeyChooser::give_key(history::Operation& write, NodeId writer) {
   if (!scenario::is_map(scenario_)) return;
   const MapOperation access = access_of(scenario_, write.version);
