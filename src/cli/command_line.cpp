@@ -155,8 +155,8 @@ void reserve_closed_streams() {
 }
 
 /// Resets the signals that the parent process may have blocked or ignored. If SIGCHLD were ignored, the exit
-/// codes of children would be lost. SIGTERM is how Hearsay learns that a guard process (host/guard.hpp) was
-/// killed.
+/// codes of children would be lost. SIGTERM must arrive, since it is how Hearsay learns that one of the
+/// processes that clean up after it (host/guard.hpp) was killed.
 ///
 /// Ignores SIGPIPE and SIGXFSZ, so that a closed pipe or a file size limit only fails one write, instead of
 /// killing the process.

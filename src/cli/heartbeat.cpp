@@ -18,8 +18,9 @@
 
 namespace hearsay::cli {
 
-/// Waits until the thread is running, since a starting thread may hold a lock while another thread forks. The
-/// thread blocks all signals, so that they are delivered to the threads that do the work.
+/// Starts the background thread, and waits until it is running: a thread that is still starting may hold a
+/// lock, which would stay locked in a child that is forked meanwhile. The thread blocks all signals, so that
+/// they are delivered to the threads that do the work.
 void Heartbeat::start() {
   sigset_t all;
   sigset_t before;

@@ -33,8 +33,9 @@ class Heartbeat final : public runner::Listener {
   void notice(const std::string& line) override;
   void completed(const std::optional<runner::Completion>& completion) override;
 
-  /// Makes the bar show `share`, the progress of an unplanned side task such as shrinking. An empty `share`
-  /// switches back to the progress of the whole command.
+  /// Makes the bar show `share`, the finished fraction of a task that the command's progress estimate does
+  /// not include, such as shrinking a failure. An empty `share` switches back to the progress of the whole
+  /// command.
   void show_side_progress(std::optional<double> share);
 
   /// Clears the status line, and calls `print`. The line is not redrawn during that call.

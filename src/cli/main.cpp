@@ -1,4 +1,4 @@
-// This file is compiled again after each commit, so it is small.
+// This file contains the commit id, so it is recompiled after each commit. Keep it small.
 
 #include "cli/command_line.hpp"
 #include "commit.hpp"

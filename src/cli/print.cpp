@@ -39,8 +39,9 @@ std::size_t own_colour(std::string_view text) {
   return 0;
 }
 
-/// Breaks GitHub's workflow commands with a backslash. GitHub skips any Unicode whitespace at the start of a
-/// line, so a line's start extends to its first visible ASCII character.
+/// Inserts a backslash into each "::" at the start of a line, and into each "##[", so that GitHub Actions
+/// does not execute them as workflow commands. GitHub skips any Unicode whitespace at the start of a line, so
+/// a line's start extends to its first visible ASCII character.
 std::string without_commands(std::string_view text) {
   std::string out;
   bool begins_line = true;

@@ -42,7 +42,8 @@ using scenario::Scenario;
 constexpr std::uint32_t kRunsOfACheck = 1'000;
 
 /// Whether a scenario key is left out of the keys that a baseline stores. The baseline has separate fields
-/// for the scale, the name and the seed, and the port does not affect results.
+/// for the name, the seed, and the keys that change what results mean, such as the node count
+/// (`KeyRole::scale`). The port does not affect results.
 bool is_unstored(const std::string& key) {
   return scenario::role_of(key) == scenario::KeyRole::scale || key == "name" || key == "seed" ||
          key == "format" || key == "cluster.start_port";
@@ -149,8 +150,8 @@ void print_missing(const Baseline& baseline, const std::vector<CheckJob>& all, c
                                          listed(names, "and"), names.size() == 1 ? "was" : "were"));
 }
 
-/// Prints what will be checked. A dry run and a small update print one line per scenario, since no table of
-/// results follows.
+/// Prints a heading that says what will be checked. A dry run, and an --update of up to `kMaxNamed`
+/// scenarios, print one line per scenario, since no table of results follows.
 void print_heading_of_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
   constexpr std::size_t kMaxNamed = 4;
   if (all.size() > kMaxNamed && !options.dry_run && options.update)

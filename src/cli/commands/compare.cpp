@@ -71,8 +71,8 @@ bool adds_runs(const std::vector<Variant>& variants, const CompareOptions& optio
   });
 }
 
-/// Returns the default number of runs for each simulated row, from a budget of messages. `first` has the
-/// result of one run of each row.
+/// Returns the default number of runs for each simulated row: as many as keep the messages of all rows within
+/// `kMessages`. `first` has the result of one run of each row, which shows how many messages a run sends.
 std::uint32_t runs_for(const std::vector<runner::Runs>& first) {
   constexpr std::uint64_t kMessages = 20'000'000;  // The budget for all rows together.
   constexpr std::uint64_t kMaxOfARow = 1'000;

@@ -106,7 +106,8 @@ interval = "100ms"
 constexpr const char* kFile = "scenario.toml";
 constexpr const char* kStandard = "standard";
 
-/// Returns the [gossip] table for a preset. The preset's values appear only as comments, so that the scenario
+/// Returns the [gossip] table for the preset `name`, a set of parameters with which the built-in nodes
+/// imitate a real program such as Serf. Those parameters appear only as comments, so that the scenario
 /// overrides none of them.
 std::string gossip_like(const std::string& name) {
   std::string text = fmt::format(
@@ -176,9 +177,11 @@ DescriptionDraft text_for_program(const InitOptions& options) {
                                ? search::standard_test(runner, probed->program, seed, row, progress_line())
                                : search::test_named(row, probed->program, seed);
     if (runner::interrupted()) throw runner::Interrupted();
-    // A test that does not apply to this program may be invalid. Loading it then throws.
+    // Validates a test that does not apply to this program. Its scenario may be invalid, in which case
+    // loading it throws, and nothing is written.
     if (!written.why_not.empty()) search::scenario_of(written, probed->program);
-    // `check` and `compare` need the extra reads that measure latency.
+    // If clients poll the nodes, turn on the extra reads that measure latency, since `check` and `compare`
+    // need them.
     written.test.is_timed |= probed->program.is_polled();
     if (options.row.empty()) return {search::toml_of(written, probed->program), ""};
     return {TestFiles(command, probed->program).text_of(written, place_of(options.name)), ""};

@@ -148,8 +148,8 @@ class Keeper {
     return kInconclusive;
   }
 
-  /// Returns those keys of [nodes] that control how a node starts, and that differ between the failure's
-  /// scenario and the description.
+  /// Returns those of the keys `command`, `env`, `files` and `dir` of [nodes] that differ between the
+  /// failure's scenario and the description. These keys control how a node starts.
   std::vector<std::string_view> keys_of_the_failure() const {
     const auto text_of = [](const scenario::Scenario& scenario, std::string_view key) {
       const scenario::Member* const member = (*scenario.written)["nodes"].table().find(key);

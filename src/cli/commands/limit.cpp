@@ -50,8 +50,8 @@ bool takes(const LimitOptions& options, const Setting& setting) {
   }
 }
 
-/// If the condition fails at every value, returns a line that suggests `hearsay explain` at the value with
-/// the least loss. Otherwise returns an empty string.
+/// If the condition fails at every value of the varied key, returns a line that suggests `hearsay explain`
+/// for the value that lost the smallest fraction of its versions. Otherwise returns an empty string.
 std::string what_would_help(const report::LimitResult& limit, const LimitOptions& options) {
   const auto holds = [](const report::LimitRow& row) { return row.verdict != verdict::Verdict::fail; };
   const auto lost = [](const report::LimitRow& row) { return row.versions - row.committed; };

@@ -49,8 +49,9 @@ void allow_only(const Outputs& outputs, const std::vector<std::string_view>& all
                                    fmt::join(allowed, ", --")));
 }
 
-/// Returns the histories in `nights`. Each saved scenario gets a command that replays it from the history
-/// file at `path`.
+/// Returns the history of each program in `nights`, the content of the history file at `path`. A history says
+/// which findings each search had. Each finding with a saved scenario gets a command that replays it from
+/// that file.
 std::vector<record::NightHistory> histories_in(const record::Nights& nights, const std::string& path) {
   std::vector<record::NightHistory> histories = record::histories_of(nights);
   for (record::NightHistory& history : histories)

@@ -38,8 +38,9 @@ int shrink(const ShrinkOptions& options) {
   };
   const std::string saved = saved_signature_of(scenarios.front().file);
   std::optional<triage::ShrinkResult> found = shrunk_to(saved);
-  // Retry with any failure. The saved signature may be that of a warning, or may come from an earlier
-  // release.
+  // No failure has the signature that was saved beside the scenario file, so retry and accept any failure.
+  // The saved signature may be that of a warning, or an earlier release may have named the failure
+  // differently.
   if (!found && !saved.empty() && !runner::interrupted()) {
     found = shrunk_to("");
     if (found)

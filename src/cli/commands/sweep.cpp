@@ -125,8 +125,9 @@ class SweepWatch final : public runner::RowWatch {
   runner::Progress progress_;
 };
 
-/// Masks the secrets in a row. This must happen before the row is stored, since its checksum covers its
-/// texts. Three kinds of text are masked directly, and all others through the row's JSON details.
+/// Masks the secrets in a row. This must happen before the row is stored, since the store's checksum covers
+/// the row's texts. The texts of findings and `ProgramResult::repeats` are masked directly. For all other
+/// texts, the rest of the row is written as JSON, masked, and read back.
 store::StoredRow masked_row(store::StoredRow row) {
   if (!row.outcome.programs || secret_mask().is_empty()) return row;
   metrics::ProgramResult& programs = *row.outcome.programs;
@@ -243,8 +244,9 @@ std::string heading_of_sweep(const store::SweepPlan& plan, const std::vector<Var
   return line;
 }
 
-/// Throws `InputError` if the stored scenario text differs from the requested one. One may have a reference
-/// to a secret where the other has a plain value, and --gate must not assume that the two are equal.
+/// Throws `InputError` if the scenario text in the store differs from the requested one. They can differ if
+/// one text refers to a secret by name where the other has a plain value. The store does not keep the secret,
+/// so --gate, which turns the rows into a verdict, must not assume that the values are equal.
 void refuse_other_setting(const store::SweepPlan& stored, const store::SweepPlan& asked,
                           const SweepOptions& options) {
   if (stored.scenario == asked.scenario) return;

@@ -228,7 +228,8 @@ class Tests {
   }
 
   void examine() {
-    constexpr std::uint64_t kToShrink = 200'000;  // The budget for shrinking, in steps of work.
+    // The budget for shrinking, in units of work (counted events, not time).
+    constexpr std::uint64_t kToShrink = 200'000;
     const std::optional<triage::ShrinkResult> smallest =
         can_shrink_ ? triage::shrink(local_, loaded(), progress_line(), {.max = kToShrink}) : std::nullopt;
     if (runner::interrupted()) outputs_.save(result_);

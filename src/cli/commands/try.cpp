@@ -102,13 +102,14 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
   return worse(exit_code, options.outputs.conclude(result));
 }
 
-/// Returns a checksum of everything that determines which failures a run can show. [[known]] is left out,
-/// since its entries change no run.
+/// Returns a checksum of the description, the command and the options that determine which failures a run can
+/// show. [[known]] is left out, since accepting a known failure changes no run.
 std::string conditions_of(const search::ProgramUnderTest& program, const TryOptions& options) {
   scenario::Table keys =
       program.file.written ? scenario::without_date_of_mounts(*program.file.written) : scenario::Table();
   keys.erase("known");
-  // Keeps the checksum equal to those that earlier releases wrote to history files (--nights).
+  // Hash the actual values of the secrets from --set, not the references that stand for them. Earlier
+  // releases did so, and the checksum must still match the ones in their history files (--nights).
   keys = scenario::with_given_secrets(std::move(keys));
   std::string command;
   std::istringstream words(tried_command(options.command));

@@ -105,7 +105,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
         say(fmt::format("Node {} goes down\n", event.to));
         down_.insert(event.to);
         for (auto& [version, missing] : missing_) {
-          // The node has lost its state, and so all versions.
+          // A new incarnation means that the node's state was wiped, so it is missing this version again.
           if (event.incarnation != incarnations_[event.to]) missing.insert(event.to);
           if (missing.contains(event.to)) print_if_waits(version, missing);
         }
@@ -132,8 +132,9 @@ class Printer final : public engine::Observer, private metrics::EventSink {
     }
   }
 
-  /// Warns each time the machine's lag behind the schedule has doubled. Otherwise users would attribute the
-  /// lost versions to their gossip settings.
+  /// Prints a warning each time the real-time lag of the cluster behind its schedule has doubled. An
+  /// overloaded machine loses versions, and without the warning users would attribute that to their gossip
+  /// settings.
   void warn_of_lag(Duration lag) {
     if (lag < next_warning_) return;
     next_warning_ = 2 * lag;
@@ -242,7 +243,8 @@ std::vector<InputProblem> as_typed(std::vector<InputProblem> problems, const std
   return problems;
 }
 
-/// Returns the registry for reading a scenario that publishes versions indefinitely.
+/// Returns the registry (the names and options that the scenario reader accepts), set up for a scenario that
+/// publishes versions indefinitely.
 scenario::Registry endless() {
   scenario::Registry known = known_with_servers();
   known.endless = true;

@@ -79,8 +79,8 @@ bool has_common_name(const std::string& word) {
   return discovery::program_called(name) != name && !installed_file(word).empty();
 }
 
-/// The user's path replaces the program's name everywhere, including in requests that use the server's
-/// executable as a client.
+/// The path that the user gave for the server replaces the program's name throughout the shipped description:
+/// in the nodes' command, and in requests that run the same executable as a client.
 std::optional<std::string> known_description(const std::string& command, bool needs_program) {
   const ProgramInCommand written = program_in(command);
   const KnownServer* const known = server_called(written.program);

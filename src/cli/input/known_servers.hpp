@@ -27,8 +27,9 @@ std::optional<std::string> known_description(const std::string& command, bool ne
 /// server.
 bool is_known_server(const scenario::ProgramConfig& programs);
 
-/// Returns `runner::known`, extended so that `extends` can name a known server, and images are completed
-/// during loading.
+/// Returns the scenario reader's registry, `runner::known`, with two additions: `extends` can name a known
+/// server, and a description with container images gets its missing keys from `complete_images` (images.hpp)
+/// while it is loaded.
 const scenario::Registry& known_with_servers();
 
 /// Returns the shipped description of a plain HTTP node (http.toml), with `command` as its command.

@@ -18,8 +18,9 @@
 namespace hearsay::cli {
 namespace {
 
-/// Whether the pairs in a partition's `between` were probably meant as sides: there are several, each also
-/// reads as a list of nodes, and no node occurs twice.
+/// Whether the user probably misread a partition's `between`. `[[0, 1], [2, 3]]` means two pairs, and cuts
+/// only 0 from 1 and 2 from 3, but it looks like two sides of two nodes each. True if there are several
+/// pairs, all name their nodes explicitly, and no node occurs twice.
 bool looks_like_sides(std::span<const scenario::PartitionSides> pairs) {
   std::vector<scenario::NodeRange> all;
   for (const scenario::PartitionSides& pair : pairs)

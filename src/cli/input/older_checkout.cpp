@@ -29,10 +29,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Replaces the keys in `tree` that describe the program with their older values. `older` and `newer` are the
-/// two versions of one file. A key is replaced only if `tree` has its value from `newer`, that is, if no
-/// other file overrides it. The keys of checks, such as `forbid`, stay, so that both builds are evaluated
-/// alike.
+/// Replaces the keys in `tree` that describe the program with their older values. `tree` is the whole
+/// scenario, merged from its files. `older` and `newer` are one of those files, as each checkout has it. A
+/// key is replaced only if `tree` has its value from `newer`, that is, if no other file overrides it. Keys
+/// that configure checks, such as `forbid`, are not replaced, so that both builds are evaluated alike.
 void take_program(const scenario::Table& older, const scenario::Table& newer, scenario::Table& tree,
                   const std::string& section = "") {
   const auto text_in = [](const scenario::Table& table, const std::string& key) {
@@ -136,8 +136,8 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
   return older;
 }
 
-/// The system's own files are allowed. If the program is installed only there, both sides run it, and only
-/// their descriptions differ.
+/// The nodes may use files of the operating system, although those are outside the checkout. If the program
+/// itself is such a file, both builds run the same executable, and only their descriptions differ.
 void check_uses_own_build(const std::string& checkout, const BuildFiles& found) {
   const TwoCheckouts tops = tops_of_checkouts(checkout);
   bool uses_checkout = false;

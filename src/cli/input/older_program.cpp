@@ -15,8 +15,9 @@
 namespace hearsay::cli {
 namespace {
 
-/// Replaces the scenario's command with `older`. Groups and faults that have a different command keep their
-/// arguments, and only get the older program or script.
+/// Replaces the scenario's command with `older`. A [[nodes.group]] table or an upgrade fault may have a
+/// different command of its own. Such a command keeps its arguments, and only its program or script is
+/// replaced.
 void replace_whole_command(const std::string& older, scenario::Scenario& scenario) {
   const std::string& directory = scenario.programs.directory;
   const std::string newer = scenario.programs.command;

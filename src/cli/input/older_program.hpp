@@ -18,7 +18,8 @@ std::string lines_on_commands(const scenario::Scenario& older, const scenario::S
 bool runs_the_same(const scenario::Scenario& older, const scenario::Scenario& newer,
                    const std::string& against);
 
-/// Returns the nodes of the groups whose command is the same in both scenarios.
+/// Returns the nodes that --against does not affect: those of each [[nodes.group]] table that has its own
+/// command, if that command is the same in both scenarios.
 std::set<NodeId> unchanged_nodes(const scenario::Scenario& newer, const scenario::Scenario& older);
 
 }  // namespace hearsay::cli

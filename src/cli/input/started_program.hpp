@@ -36,8 +36,8 @@ StartedProgram program_started_by(const std::string& command, const std::string&
                                   const std::vector<std::string>& variables);
 
 /// Returns `command` with `other` in place of the program or script `own`. Returns an empty string if the
-/// command does not name that file. If `other` is an executable in a different language than the script, it
-/// replaces the interpreter too.
+/// command does not name that file. If `own` is a script, and `other` is an executable that is not in the
+/// script's language, `other` replaces the interpreter too: "python3 node.py" becomes just `other`.
 std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
                                const std::string& directory);
 

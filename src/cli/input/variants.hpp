@@ -20,7 +20,8 @@ namespace hearsay::cli {
 /// The key that `--loss` varies.
 inline constexpr const char* kLossKey = "fault.loss.probability";
 
-/// Parses the value of `--loss`, such as "0..70%:10%", into an axis for `kLossKey`. Throws `InputError`.
+/// Parses the value of `--loss`, such as "0..70%:10%", into the list of values that `kLossKey` takes in turn.
+/// Throws `InputError`.
 Axis parse_loss(const std::string& text);
 
 /// The options that say which settings vary.
@@ -46,7 +47,7 @@ using compare::Variant;
 std::vector<Variant> variants(const std::vector<std::string>& paths, const Overrides& overrides,
                               const std::vector<Settings>& rows);
 
-/// Like `variants`, for one scenario that is given as its complete text (from `scenario::text_in_force`).
+/// Like `variants`, for one scenario that is given as its complete text (from `scenario::effective_toml`).
 /// `file` is the name that the user gave.
 std::vector<Variant> variants_of_text(const std::string& text, const std::string& file,
                                       const std::vector<Settings>& rows);

@@ -23,7 +23,7 @@ namespace hearsay::cli {
 
 namespace {
 
-// A file without this prefix has an older format, and is ignored.
+// The start of a `kEnvironmentFile`. A file without this prefix has an older format, and is ignored.
 constexpr std::string_view kPrefix = "inherited ";
 constexpr std::string_view kHeadingOfNames = "named";
 
@@ -34,8 +34,9 @@ std::string hash_of_usual_variables() {
   return fmt::format("{}{:016x}", kPrefix, digest);
 }
 
-/// Returns the hash of each variable that the scenario passes on beyond the usual ones, by name. A secret
-/// gets no hash, since that would allow guessing the password offline.
+/// Returns, by name, the hash of each environment variable that the scenario passes to its nodes besides
+/// those that nodes always inherit. A secret gets no hash, since that would allow guessing the password
+/// offline.
 std::map<std::string, std::string> named_variables(const std::string& toml) {
   const scenario::Table tree = scenario::parse_toml(toml, "");
   const scenario::Node& passed = tree["nodes"]["pass_env"];

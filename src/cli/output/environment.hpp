@@ -17,8 +17,9 @@ inline constexpr const char* kEnvironmentFile = "environment.digest";
 /// with a hash of its value unless that looks like a secret.
 std::string digest_of_environment(const std::string& toml);
 
-/// Records the variables of `pass_env` as part of the user's build (host/used_files.hpp), so that a changed
-/// value counts as a changed build. Secrets, and variables that nodes always inherit, are skipped.
+/// Records the environment variables that the scenario passes to its nodes (`nodes.pass_env`) as part of the
+/// user's build (host/used_files.hpp), so that a changed value counts as a changed build. Secrets, and
+/// variables that nodes always inherit, are skipped.
 void add_variables_to_build(const scenario::Scenario& scenario);
 
 /// Prints a warning if `file` is a saved run whose environment differed from the current one, or if a

@@ -89,8 +89,9 @@ std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage
                  triage::is_not_reproduced(scenario, outcome, reproducer, shrinking), effort};
 }
 
-/// After a signal, adds an "interrupted" line to the summary, and turns a pass into inconclusive. The verdict
-/// of a result with a search record stays, since the record already says whether the search finished.
+/// After a signal, adds an "interrupted" line to the summary, and turns a pass into inconclusive. If
+/// `result.record` is set, as for `try`, the verdict is left alone: it was derived from that record, which
+/// already says whether the search finished.
 void note_interruption(report::SearchResult& result) {
   if (!runner::was_signalled()) return;
   record::Summary& summary = result.summary;
@@ -158,7 +159,8 @@ metrics::SearchEffort keep_run(const std::string& directory, const std::string& 
   const metrics::RunLog& run_log = *recorded.outcome.value().programs.value().run_log;
   std::map<std::string, std::string> files = files_of_scenario(toml, reproducer.signature);
   metrics::SearchEffort effort;
-  // Build the report first. Its runs need a lot of memory, and so do the contents of the other files.
+  // Build report.md before the other files. It needs extra runs, which use a lot of memory, so the large
+  // texts of the other files should not be in memory at the same time.
   runner::LocalRunner local;
   runner::CountingRunner counting(local, effort);
   const triage::ReportContext context = {.release = own_release(), .describe_programs = [&](NodeId node) {

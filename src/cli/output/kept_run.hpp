@@ -17,8 +17,8 @@
 namespace hearsay::cli {
 
 inline constexpr const char* kScenarioFile = "scenario.toml";
-/// The extra suffix of the original, unshrunk scenario of a failure. It keeps that file out of suites, which
-/// take only *.toml.
+/// The suffix after ".toml" in the file name of a failure's original, unshrunk scenario. A command that is
+/// given the directory loads only *.toml, and so skips that file.
 inline constexpr const char* kEndingOfOriginal = ".orig";
 inline constexpr const char* kDefaultFailureDirectory = "hearsay-failure";
 
@@ -44,9 +44,9 @@ std::string steps_for_directory(const record::Reproducer& kept, const report::Te
 /// output_directory.hpp).
 void add_keep(CLI::App& command, std::string& directory, const std::string& meaning);
 
-/// Saves a recorded run, which must have a run log, in `directory`. If the run failed, its report.md covers
-/// the failure or warning of `reproducer`, or else the most severe failure. Returns the effort of the extra
-/// runs that the report needed. Throws `CannotRun`.
+/// Saves a recorded run, whose outcome must include a `metrics::RunLog`, in `directory`. If the run failed,
+/// its report.md covers the failure or warning of `reproducer`, or else the most severe failure. Returns the
+/// work of the extra runs that the report needed. Throws `CannotRun`.
 metrics::SearchEffort keep_run(const std::string& directory, const std::string& toml,
                                const report::Result& result, const triage::RecordedRun& recorded,
                                const record::Reproducer& reproducer = {},
@@ -69,7 +69,7 @@ class TrialOutputs : public Outputs {
 
   /// Replaces the files in the directory of `failure` with those of a run of its scenario. It makes that run,
   /// unless `recorded` already has it. Then prints the end of the program's log, and `explanation`. For a
-  /// failure without a directory, it only prints `explanation`. Returns the effort of its runs.
+  /// failure without a directory, it only prints `explanation`. Returns the work of the runs that it made.
   metrics::SearchEffort keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded = {},
                                     const triage::ShrinkReport& shrinking = {},
                                     const std::string& explanation = "") const;

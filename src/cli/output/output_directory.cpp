@@ -43,7 +43,8 @@ void remove_output_files(const std::filesystem::path& directory) {
       std::filesystem::remove(directory / name, error);
 }
 
-/// Returns the subdirectories that Hearsay has created for further failures, or for the runs of a suite.
+/// Returns the subdirectories that Hearsay has created: numbered ones for the second and later failures of a
+/// search, and NAME.run for each scenario of a command that runs several.
 std::vector<std::filesystem::path> output_subdirectories(const std::filesystem::path& directory) {
   std::vector<std::filesystem::path> all;
   std::error_code error;
@@ -55,8 +56,9 @@ std::vector<std::filesystem::path> output_subdirectories(const std::filesystem::
   return all;
 }
 
-/// Opens and locks the directory at `path`. Retries if the path leads to a different directory afterwards,
-/// since another process may have swapped in a `StandIn` during the wait.
+/// Opens and locks the directory at `path`. Retries if the path leads to a different directory once the lock
+/// is acquired, since another process may have exchanged the directory with a temporary copy (see `StandIn`)
+/// during the wait.
 host::Descriptor locked(const std::string& path) {
   for (;;) {
     host::Descriptor lock(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));

@@ -17,20 +17,21 @@ bool is_in_output_directory(const std::string& file);
 /// Returns why `path` cannot be used as an output directory, or nothing if it can. Changes no files.
 std::optional<std::string> output_directory_error(const std::string& path);
 
-/// Whether `fill_output_directory` also removes the subdirectories that hold the further failures of a
-/// search, or the runs of a suite.
+/// Whether `fill_output_directory` also removes the subdirectories that Hearsay created. A search saves its
+/// second and later failures in such subdirectories, and a command with several scenarios saves each one's
+/// run in one.
 enum class Subdirectories { keep, replace };
 
-/// Returns the subdirectory of `path` for a further failure. Its name is the first number from 2 on that is
-/// not in `taken`, and is not an existing file or link.
+/// Returns the subdirectory of `path` for the second or a later failure of a search. Its name is the first
+/// number from 2 on that is not in `taken`, and is not an existing file or link.
 std::string free_subdirectory(const std::string& path, const std::set<std::string>& taken);
 
 /// Returns the subdirectory of `path` for the scenario `name` of a suite.
 std::string subdirectory_of_run(const std::string& path, const std::string& name);
 
 /// Returns where to save a run of the scenario `file` under --keep `path`. That is `path`, unless the
-/// scenario is in one of its subdirectories. Then it is that subdirectory, so that the run does not overwrite
-/// the first failure.
+/// scenario is in one of its subdirectories. Then it is that subdirectory, so that replaying a later failure
+/// of a search does not overwrite the first one, which is in `path` itself.
 std::string directory_for_run_of(const std::string& file, const std::string& path);
 
 /// Creates the directory, waits until no other Hearsay process is writing to it, and replaces Hearsay's

@@ -91,8 +91,8 @@ std::string image_in_words(const scenario::Scenario& scenario, NodeId node) {
   return printable(fmt::format("the image {} ({})", image.name, image.id));
 }
 
-/// Returns the commands that a node may run: its initial one, those of groups whose nodes are chosen at
-/// random, and those of upgrades.
+/// Returns the commands that a node may run: its initial one, that of each [[nodes.group]] table which picks
+/// its nodes at random and so may pick this one, and that of each fault which upgrades nodes.
 std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, NodeId node) {
   const std::vector<scenario::Group>& groups = scenario.programs.groups;
   const auto own = std::ranges::find_if(

@@ -13,9 +13,9 @@ namespace hearsay::cli {
 /// output may overwrite them.
 std::vector<std::string> files_needed_by(const scenario::Scenario& scenario);
 
-/// Returns the name of the program that `command` starts, and what it prints for --version on a virtual
-/// machine: "redis-server (Redis server v=7.2.4)". Empty if it prints no version. For a container, returns
-/// the image instead.
+/// Returns the name of the program that `command` starts, and what it prints for --version when run on a
+/// simulated machine: "redis-server (Redis server v=7.2.4)". Empty if it prints no version. For a container,
+/// returns the image instead.
 std::string name_and_version(const scenario::Scenario& scenario, const std::string& command);
 
 /// Returns the scripts, programs or images that the nodes run, without directories, such as "node.py". Empty

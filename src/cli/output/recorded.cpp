@@ -14,7 +14,8 @@
 
 namespace hearsay::cli {
 
-/// The control token is never printed, so nobody can interfere with a run that will be evaluated.
+/// The page's server also has a control API, which requires a token. That token is never printed, so nobody
+/// can interfere with a run that will be evaluated.
 metrics::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer) {
   page::Recorder recorder(observer, scenario);
   http_nodes::Cluster cluster(scenario, recorder);

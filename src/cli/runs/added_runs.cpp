@@ -83,8 +83,9 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
     const std::uint64_t limit = is_expensive(scenario) ? affordable_runs(merged) : max;
     const std::uint64_t needed =
         verdict::runs_for_verdict(scenario, merged, rates_, std::min<std::uint64_t>(limit, max));
-    // `needed` is a multiple of the runs so far, so it gets coarser over time. Keep the earlier, finer
-    // estimate while it is consistent with `needed`.
+    // `needed` is always a multiple of the number of runs so far, so it gets coarser as runs are added. Keep
+    // the earlier, finer estimate `expected` while it is still ahead of the runs so far, and rounds up to
+    // `needed`.
     if (expected > needed || expected + merged.runs <= needed || expected <= merged.runs) expected = needed;
     plan.expect(index, expected);
     plan.set_estimate(runner::EstimateKind::about);

@@ -24,12 +24,14 @@ class AddedRuns {
   /// Whether runs may be added to this scenario automatically.
   bool may_add(const scenario::Scenario& scenario) const;
 
-  /// Configures `job`, for the scenario with this index, to add runs until its rates are decided or the
-  /// budget is spent. The job then keeps its part of `plan` up to date.
+  /// Configures `job`, for the scenario with this index, to add runs until each expectation on a rate has a
+  /// verdict, or the budget is spent. The job then keeps updating the scenario's expected number of runs in
+  /// `plan`, which estimates the remaining time.
   void allow(std::size_t index, runner::Job& job, runner::WorkPlan& plan) const;
 
-  /// Call this with the merged runs of each scenario. For an expensive scenario, it sets `merged.sequential`
-  /// only if runs were really added, since that flag changes the statistics.
+  /// Corrects `merged.sequential` after all runs of a scenario. That flag says that runs were added until the
+  /// result was clear, which the statistics must allow for. The runner sets it whenever runs could have been
+  /// added. For a scenario that `is_expensive`, this function clears it again if there was only one run.
   void settle(const scenario::Scenario& scenario, metrics::Outcome& merged) const;
 
  private:

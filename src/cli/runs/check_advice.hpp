@@ -17,7 +17,9 @@ namespace hearsay::cli {
 struct CheckOptions : compare::CheckTerms, SuiteOptions {
   Overrides overrides;
   bool update = false;
-  bool fills_cache = false;  ///< Set instead of `update` if --update is combined with --against.
+  /// Set instead of `update` if --update is combined with --against. The older build's runs then go to an
+  /// on-disk cache, and no baseline file is written.
+  bool fills_cache = false;
   std::optional<std::uint32_t> repeat;
   std::optional<Duration> time;
   std::uint32_t jobs = runner::processors();
@@ -30,8 +32,9 @@ struct CheckOptions : compare::CheckTerms, SuiteOptions {
 std::string command_of(const CheckOptions& options, std::uint64_t runs = 0);
 
 /// Returns the suggested commands, as far as they apply: to reproduce the check, to decide it with more runs,
-/// to accept its changes, and to add new scenarios. The command to accept has enough runs to cover each seed
-/// that failed, or else that failure would count as new again.
+/// to accept its changes by updating the baseline, and to add new scenarios. The update has enough runs to
+/// include each seed that failed. Otherwise the baseline would not have that failure, and the next check
+/// would report it as new again.
 std::vector<report::NextStep> next_steps(const std::vector<compare::CheckJob>& all,
                                          const report::CheckResults& checks,
                                          const report::Conclusion& conclusion, const CheckOptions& options);

@@ -43,7 +43,8 @@ int add_to_report(const CheckJob& work, compare::CheckJobResult checked, const C
   if (checked.check) {
     checked.check->result.command = command;
     checked.check->show = command_to_run(work.scenario, options.overrides, work.set) + " --repeat 1";
-    // The suggested run needs a traffic limit too, or the storm would keep it from ending.
+    // The run was cut off because the nodes flooded the network (a traffic storm). The suggested command
+    // needs a traffic limit too, or its run would not end.
     if (const metrics::Outcome& outcome = checked.check->result.outcome; checks::storm_in(outcome) != nullptr)
       checked.check->show +=
           fmt::format(" --set clients.traffic_limit={}", checks::size_of_storm(outcome.programs.value()) - 1);

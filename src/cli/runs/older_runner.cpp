@@ -57,8 +57,9 @@ bool may_keep_run(const scenario::Scenario& scenario, const metrics::Outcome& ou
   return !masked_report(texts).contains(SecretMask::kStars);
 }
 
-/// Adds the listing of each directory of the checkout that leads to a file in `found`. Hearsay does not see
-/// files that a node only tests with `access`, so a new or removed name there must invalidate the cache.
+/// For each file in `found`, adds a hash of the listing of each of its parent directories within `checkout`.
+/// Hearsay does not record a file whose existence a node only tests with `access`. With the listings,
+/// creating or removing such a file still invalidates the cache.
 void add_directories(const fs::path& checkout, BuildFiles& found) {
   if (checkout.empty()) return;
   for (const std::string& name : found | std::views::keys | std::ranges::to<std::vector>())

@@ -21,7 +21,8 @@ class OlderRunner final : public runner::Runner {
  public:
   explicit OlderRunner(runner::Runner& next) : next_(next) {}
 
-  /// The only way of running that uses the cache. It calls `take` only after all runs have ended.
+  /// Runs each scenario once, or takes its result from the cache. `run` and `run_grid` bypass the cache.
+  /// Calls `take` only after all runs have ended.
   void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::RunsCallback& take,
                 runner::RunWatcher& watch) override;
 
@@ -49,7 +50,8 @@ class OlderRunner final : public runner::Runner {
 
   runner::Runner& next_;
   std::map<std::string, CachedRuns> all_;  // The runs of each scenario, by cache key.
-  BuildFiles of_own_build_;                // The files that have already passed `need_own_build`.
+  // The used files that `check_uses_own_build` has already accepted for the older build.
+  BuildFiles of_own_build_;
   BuildFiles hashes_;  // The current hashes of files, computed on demand to validate stores.
 };
 

@@ -100,7 +100,8 @@ report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, s
                              const std::string& command) {
   scenario::Scenario scenario = variant.scenario;
   if (const std::size_t facts = outcome.run_values.size() / std::max(outcome.runs, 1U);
-      // The row was stored by an earlier release, which did not have the later checks.
+      // The outcome has values for fewer expectations than the scenario has: an earlier release stored it,
+      // and checks were appended since. Drop the expectations that have no values.
       facts > 0 && facts < scenario.expectations.size())
     scenario.expectations.resize(facts);
   verdict::ScenarioResult evaluation = verdict::evaluate(scenario, outcome);
@@ -114,7 +115,8 @@ int show_comparison(report::ComparisonResult comparison, std::optional<std::size
                     const ComparisonOptions& options, std::optional<Duration> spent) {
   if (reference) compare::set_against(comparison, *reference);
   if (reference) compare::compare_at_equal_loss(comparison, *reference);
-  // Only output files show the winner.
+  // Mark the row that beats all others only if an output file was requested, since the terminal text does not
+  // show it.
   if (comparison.missing.empty() && options.outputs.any()) compare::mark_winner(comparison);
   const compare::OpenComparisons open = compare::find_undecided(comparison);
   comparison.advice =

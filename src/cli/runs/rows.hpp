@@ -65,8 +65,8 @@ report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, s
                              const std::string& command);
 
 /// Compares the rows with the reference row, and prints and writes the results. `reference` is that row's
-/// index, or empty if it has not been measured. Returns the worst exit code among bugs in Hearsay, write
-/// errors, and the verdict of --gate.
+/// index, or empty if it has not been measured. Returns the exit code, which reports a bug in Hearsay, a
+/// write error and, only with --gate, a row that is worse or fails.
 int show_comparison(report::ComparisonResult comparison, std::optional<std::size_t> reference,
                     const ComparisonOptions& options, std::optional<Duration> spent = {});
 

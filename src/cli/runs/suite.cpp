@@ -50,8 +50,8 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
   return command;
 }
 
-/// Whether a simulation passed in a single run, and has an expectation on individual runs, such as
-/// `converged`, that another seed might fail.
+/// Whether a simulation passed in a single run, and has an expectation that is not on a rate, such as
+/// `converged`. No runs are added for such an expectation, so another seed might fail it.
 bool may_be_luck(const report::Result& result) {
   return result.evaluation.verdict == verdict::Verdict::pass && result.outcome.runs == 1 &&
          runner::world_named(result.scenario.world).deterministic &&
@@ -101,8 +101,9 @@ class Suite {
     return static_cast<std::size_t>(&scenario - scenarios_.data());
   }
 
-  /// Returns how to qualify the first estimate of the remaining time. For a single run of built-in nodes, it
-  /// is an upper bound, since the run may end long before its deadline.
+  /// Returns whether the first estimate of the remaining time is shown as "at least", "at most" or "about".
+  /// It is a lower bound if runs may be added. For a single run of built-in nodes, it is an upper bound,
+  /// since the run may end long before its deadline.
   runner::EstimateKind first_estimate(const scenario::Scenario& scenario) const {
     if (added_.may_add(scenario)) return runner::EstimateKind::at_least;
     const bool is_only_run = !all_.several && options_.repeat_of(scenario).value_or(1) == 1;

@@ -1,5 +1,5 @@
 // Writes the files of `hearsay run` for --keep and --html: the most informative run of each scenario, and an
-// index page for a suite.
+// index page for a *suite*, which is a command with several scenarios.
 #pragma once
 
 #include <atomic>
@@ -28,8 +28,8 @@ class SuiteEvidence {
   bool wants_recording(const scenario::Scenario& run, bool is_first);
   void add_recording(const scenario::Scenario& run, triage::RecordedRun recorded);
 
-  /// Call this when a run throws `CannotRun`. Such a run has no result, so the first one is repeated to
-  /// collect its logs.
+  /// Call this when a run throws `CannotRun`. Such a run returns no logs, so with --keep the first run of a
+  /// scenario that throws is repeated to collect them.
   void collect_logs_of_error(const scenario::Scenario& run);
 
   /// Call this after the runs of a scenario. It renders the page of the recorded run, and saves the run under

@@ -10,8 +10,9 @@
 
 namespace hearsay::cli {
 
-/// Adjusts a scenario for `check`, so that its runs measure traffic and vary the cluster's age. Returns the
-/// equivalent --set values.
+/// Adjusts a scenario for `check`. Its runs last long enough to measure the traffic after the load. Each run
+/// also gets a random uptime of the cluster before time 0, so that the phases of the program's timers average
+/// out. Returns the equivalent --set values.
 std::vector<std::string> prepare_for_check(scenario::Scenario& scenario);
 
 /// Returns a copy of the jobs, set up to be compared with the build of --against. Throws `InputError`.

@@ -81,7 +81,8 @@ void write_json(const std::string& path, const std::string& json) {
     throw CannotRun(fmt::format("{}: cannot be written: {}", path, written.error()));
 }
 
-/// Replaces the secrets from --set with references. Files from earlier releases contain them in plain text.
+/// Replaces each secret that was given with --set by a reference that only names it, in the search's options,
+/// scenarios and commands. Files from earlier releases contain those secrets in plain text.
 record::SearchRecord with_references(record::SearchRecord search) {
   for (auto& [bug, example] : search.examples) {
     example.scenario = scenario::concealed_scenario(example.scenario, search.identity.options);

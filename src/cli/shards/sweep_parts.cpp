@@ -32,8 +32,8 @@ struct OpenPart {
     mark = *found;
   }
 
-  /// Throws `InputError` unless this part belongs to the sweep `whole` and has the same `maker`. `whose`
-  /// names that sweep in the message.
+  /// Throws `InputError` unless this part belongs to the sweep `whole`, and was written by the Hearsay
+  /// release that `maker` identifies (see `maker_of`). `whose` names that sweep in the message.
   void must_belong_to(const store::SweepPlan& whole, const std::string& maker,
                       const std::string& whose) const {
     std::optional<std::string> why = store::difference(plan, whole);

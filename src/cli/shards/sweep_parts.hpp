@@ -23,7 +23,7 @@ struct SlurmSweep {
   /// Hearsay's arguments in shell syntax, without --store, such as "sweep my.toml --repeat 20".
   std::string command;
   std::string path;  ///< The path of the store.
-  /// The result of `maker_of`.
+  /// Identifies the Hearsay release, which all tasks must have too. See `maker_of` in shards.hpp.
   std::string maker;
 };
 

@@ -23,9 +23,9 @@ bool names_a_description(const std::string& word) {
   return lower_case(word).ends_with(".toml") || scenario::is_yaml(word);
 }
 
-/// Returns `known_description` of the command, with one exception. If an installed program has a name such as
-/// "redis", and the command passes it an address or peers, the command is complete, and refers to the user's
-/// own program.
+/// Returns the shipped description if `command` starts a known server, and otherwise nothing. It also returns
+/// nothing if an installed program merely has a name such as "redis", and the command has placeholders for an
+/// address or for peers. Such a command is complete as it is, and starts the user's own program.
 std::optional<std::string> text_of_known_server(const std::string& command) {
   static const scenario::Pattern placing(R"(\{(?:address|port|peer|first|nodes))");
   const std::string program = program_in(command).program;

@@ -34,8 +34,8 @@ const scenario::Table& written_nodes(const search::ProgramUnderTest& program) {
   return written_description(program)["nodes"].table();
 }
 
-/// Returns a key and its value as TOML, with the description's `values` filled in, for comparing two
-/// descriptions.
+/// Returns a key and its value as TOML, with the placeholders that the description defines in `nodes.values`
+/// filled in, for comparing two descriptions.
 std::string meaning_of_key(const scenario::Table& table, std::string_view key,
                            const search::ProgramUnderTest& program) {
   const scenario::Member* const member = table.find(key);
@@ -56,7 +56,7 @@ std::set<std::string_view> differing_keys_of_nodes(const search::ProgramUnderTes
 }
 
 /// Returns the old command, prefixed with shell words that change the new description's environment into the
-/// old one's. `own` has the old description's `values` that differ from the new one's.
+/// old one's. `own` has the placeholders (`nodes.values`) whose old value differs from the new one.
 std::string with_old_variables(const search::ProgramUnderTest& old, const search::ProgramUnderTest& program,
                                const scenario::Values& own) {
   const std::vector<std::string>& before = old.file.programs.environment;

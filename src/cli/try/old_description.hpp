@@ -11,13 +11,14 @@
 
 namespace hearsay::cli {
 
-/// Returns the command of the old description, with the values and environment variables that differ from the
-/// new one built in. Throws `InputError` if any other key that affects a node's start differs.
+/// Returns the command of the old description. Where its placeholders (`nodes.values`) or environment
+/// variables differ from the new description's, the old values are written into the command. Throws
+/// `InputError` if any other key that affects a node's start differs.
 std::string command_of_old_description(const search::ProgramUnderTest& old,
                                        const search::ProgramUnderTest& program);
 
-/// Returns the command of the known server `old`, with the values filled in that the new description does not
-/// define.
+/// Returns the command of the known server `old`. Placeholders that only the old description defines in
+/// `nodes.values` are replaced with their values.
 std::string command_of_old_server(const search::ProgramUnderTest& old,
                                   const search::ProgramUnderTest& program);
 

@@ -86,8 +86,9 @@ drafting::InitialProbe refuse_server(const std::string& command, const ProgramOp
 
 namespace {
 
-/// Returns the error message for a program that exits immediately. It adds the program's last line of output,
-/// since `of_probe` quotes only stderr, and a server may print its error to stdout.
+/// Returns the error message for a program that exits immediately. `of_probe` is the error from the attempt
+/// to talk Maelstrom's protocol to it, and quotes only stderr. A server may print its error to stdout, so the
+/// program's last line of output is added.
 std::string why_it_exits_immediately(const std::string& command, const drafting::InitialProbe& alone,
                                      const std::string& of_probe) {
   const std::string last = alone.log.empty() ? "" : std::string(trimmed(alone.log.back()));

@@ -28,8 +28,8 @@ struct ProgramOptions {
   /// Returns the options as command-line text, such as " --workload g-set --nodes 3".
   std::string options() const;
 
-  /// Returns the paths that --set assigns to `nodes.shared`. A program may need them in order to start, even
-  /// before it has a description.
+  /// Returns the paths that --set assigns to `nodes.shared`: real files and directories that all nodes may
+  /// change. A program may need them in order to start, even before it has a description.
   std::vector<std::string> shared_paths() const;
 };
 
@@ -45,8 +45,8 @@ struct UnknownServer : CannotRun {
   drafting::InitialProbe ports;
 };
 
-/// Starts the program on a virtual machine, and returns the observations. Throws `UnknownServer` if the
-/// program opens a port.
+/// Starts the program on a simulated machine to see whether it is a server. Throws `UnknownServer` if it
+/// opens a port. Otherwise returns what that short run observed.
 drafting::InitialProbe refuse_server(const std::string& command, const ProgramOptions& options);
 
 /// Loads the description of the program, or else starts the program and detects its Maelstrom workload. It

@@ -160,7 +160,7 @@ std::string TestFiles::text_of(const search::Test& test, const std::filesystem::
   const bool is_absolute = name_.starts_with('/');
   // If the output goes to a pipe, its final location is unknown, so `extends` cannot be a relative path. The
   // test then gets a copy of the description. For containers it gets an absolute path instead, since a copy
-  // would pin the current images.
+  // would contain the ids of the current images, and so never test a rebuilt one.
   const bool is_lost_in_pipe = path.empty() && !is_absolute && name_.find_first_of("./") != std::string::npos;
   if (is_lost_in_pipe && !scenario::has_containers(description_->programs))
     return whole + '\n' +

@@ -19,7 +19,8 @@ class TestFiles {
   /// unknown.
   std::string text_of(const search::Test& test, const std::filesystem::path& path) const;
 
-  /// Measures the program, writes the standard suite, and prints the next steps. It overwrites no file, and
+  /// Writes the *standard suite*, a directory of scenarios for `hearsay check`, and prints the commands to
+  /// use it. It first runs the program, to fit the scenarios' durations to it. It overwrites no file, and
   /// writes all files or none.
   void write_standard_suite(const std::filesystem::path& directory, std::uint64_t seed) const;
 

@@ -77,7 +77,8 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   if (const std::optional<std::string> unknown = unknown_word(*command.get_parent()))
     throw InputError(*unknown);
   take_old_release(options);
-  // The order has no effect, so sort it. Otherwise shards with different orders could not be merged.
+  // The order of the --only options has no effect on the runs, so sort them. Otherwise shards that were given
+  // them in different orders would count as different searches, and could not be merged.
   std::ranges::sort(options.only);
   const std::vector<std::filesystem::path> files = files_in(tried_command(options.command), "");
   if (!options.searches() && options.runs > 0U)

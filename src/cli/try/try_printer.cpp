@@ -75,7 +75,8 @@ void TryPrinter::found(const record::CoverageItem& bug, const search::Test& test
   if (bug.of == record::CoverageItem::Category::failure && reproducer.names_a_symptom)
     provisional_signatures_.insert(bug.name);
   if (reproducer.scenario.empty()) return;
-  // `try --warning` does not shrink, so it could not find this run again.
+  // A warning is normally reproduced with `try --warning`. That command does not shrink, so a warning that
+  // appeared while a failure was being shrunk needs the command of the search itself.
   if (bug.of == record::CoverageItem::Category::warning && test.name == search::kShrinking)
     reproducer.repeat = command_to_repeat(test);
   else if (bug.of == record::CoverageItem::Category::warning)
@@ -198,7 +199,8 @@ std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
                   warning.empty() ? "" : " --warning " + shell_word(warning));
   if (const std::optional<Shard>& shard = options.shards.shard)
     text += fmt::format(" --shard {}/{}", shard->number, shard->count);
-  // The default part file belongs to a search with different options, so name another one.
+  // The default part file is that of the original search, whose options differ from this command's. It would
+  // be rejected, so name another file.
   if (options.shards.shard && warning.empty())
     text += " --store " + options.shards.part_file(
                               fmt::format("hearsay-repeat.{}.{}", options.seed, rounds.value()), ".json");
@@ -225,7 +227,8 @@ std::shared_ptr<void> TryPrinter::undisturbed() {
   return std::make_shared<runner::InterruptShield>();
 }
 
-/// Also records the run, so that `examined` can save it in the failure's directory.
+/// Runs the smallest failing scenario that shrinking found. If failures are saved, it also records the run,
+/// so that `examined` can save it in the failure's directory.
 metrics::Outcome TryPrinter::run_smallest(const scenario::Scenario& scenario, engine::Observer& observer) {
   return options_.keeps_failure ? triage::run_and_record(scenario, observer, smallest_recording_)
                                 : runner::run_in_its_world(scenario, observer);

@@ -70,8 +70,9 @@ class TryPrinter final : public search::TryListener {
   double share_done_ = 0;
   Heartbeat& heartbeat_ = heartbeat();
   metrics::SearchEffort effort_of_reports_;
-  // The provisional signatures of failures, which still await their fault kinds. The part file is not saved
-  // while there are any, since it would keep them in that form.
+  // The signatures that so far name only a failure's symptom. Shrinking will show which kinds of fault the
+  // failure needs, and those are then appended. The part file is not saved while there are any such
+  // signatures, since it would keep them incomplete.
   std::set<std::string> provisional_signatures_;
   bool has_printed_explanation_ = false;  // Whether a failure's explanation was the last thing printed.
   /// The recording of the smallest failing run, from `run_smallest`.
