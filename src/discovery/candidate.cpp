@@ -43,9 +43,14 @@ Table requests_for(Table request_tables, const NodeAccess& access) {
   return request_tables;
 }
 
-/// In `needs_all`, `needs_any` and `needs_quorum` of an invariant, replaces the name of a node set (see
-/// `selects` in probes.hpp) with its node ids. If the set is empty, the invariant needs all nodes. Without
-/// groups, the set becomes "*", since all nodes are alike and their number may vary.
+/// Fills in which nodes must be up for `invariant` to apply. Its keys `needs_all`, `needs_any` and
+/// `needs_quorum` say that all, one or most of certain nodes must be. A shipped description cannot know their
+/// ids, so it gives a label such as "voters". A node has that label if it answered the matching test request
+/// (`NodeAccess::selected_by`).
+///
+/// This replaces each label with the ids of its nodes. If no node has the label, the invariant requires all
+/// nodes to be up. `has_groups` is false if all nodes are configured alike. The label then becomes "*" (all
+/// nodes), which stays correct if the number of nodes changes.
 void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& accesses, bool has_groups) {
   for (const char* const key : {"needs_all", "needs_any", "needs_quorum"}) {
     const auto set = invariant.find_text(key);
@@ -61,8 +66,9 @@ void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& acc
   }
 }
 
-/// Evaluates the expression `quiet` of the shipped description with the probed values of one node, and
-/// returns that recovery period. Removes the values that the expression uses from `request_tables`.
+/// Returns the recovery period that one node needs. The key `quiet` of the shipped description gives it as an
+/// expression with placeholders, such as the server's timeouts. Their values were queried from the node, and
+/// are in the table `values` of `request_tables`, from which this function removes them.
 std::optional<Duration> take_recovery_period(const Table& shipped, Table& request_tables) {
   const auto sum = shipped.find_text("quiet");
   if (sum == nullptr) return {};

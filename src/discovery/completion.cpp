@@ -87,8 +87,8 @@ std::uint16_t stable_port_of(const metrics::ProgramResult::Service& service, Nod
   return 0;
 }
 
-/// Adds a notice that maps nodes to services, with what the first run showed about each. `services` is empty
-/// if that run failed.
+/// Adds a notice that says which compose service each node is, and what the first fault-free run of the
+/// containers showed about it. `services` is empty if that run failed.
 void report_services(Notices& notices, const scenario::Scenario& read, const Services& services) {
   std::vector<std::string> all;
   for (const NodeId node : nodes_with_images(read))
@@ -127,8 +127,8 @@ void mark_as_job(scenario::Table& service) {
     service.set(key, false);
 }
 
-/// Removes all requests from a service except its healthcheck. The first run must not make them, since the
-/// service may be a job, which cannot respond.
+/// Removes all requests from a service except its healthcheck, for the first fault-free run. Before that run,
+/// it is unknown whether the service is a server, or a job that exits and so cannot respond.
 void remove_requests(scenario::Table& service) {
   for (const char* const key : {"write", "delete", "read", "members", "agree", "roles", "actions", "remove",
                                 "join", "leave", "setup", "owned"})
@@ -137,9 +137,10 @@ void remove_requests(scenario::Table& service) {
                 [](const scenario::Member& each) { return each.key != scenario::kHealthcheck; });
 }
 
-/// If `tree` is invalid and its cluster does not form, throws `CannotRun` with the reason why it does not
-/// form. Such a cluster gets no writes or operations from the known server, so a validation error about
-/// missing ones would mislead the user.
+/// Replaces a misleading validation error with its real cause. If the nodes do not form a cluster,
+/// `recognize` adds none of the known server's writes or operations, and `tree` is then invalid if it relies
+/// on them. So if `tree` is invalid and the cluster does not form, this throws `CannotRun` with the reason
+/// why it does not form.
 void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Table& tree) {
   const std::string within = "nodes.start_within=2m";
   try {
@@ -151,8 +152,8 @@ void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Tabl
   }
 }
 
-/// Makes the first run, records each service's port and whether it is a job, and then tries to recognize a
-/// known server.
+/// Runs the containers for the first time, without faults or requests. Records each service's port, and
+/// whether it is a job that exits. Then tries to recognize a known server.
 void add_first_run_results(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
                            const HasProgram& has_program) {
   scenario::Table& tree = done.tree;

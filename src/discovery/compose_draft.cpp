@@ -32,8 +32,8 @@ extends = {2}
 # restart_after = "20s"
 )";
 
-/// Finds requests for the services of a compose file. The probe starts only the first three nodes, so those
-/// must be cluster members.
+/// Finds working requests for the services of a compose file, by observing a short run. That run starts only
+/// the first three nodes, so if any of them is not a cluster member, the requests are only guessed.
 DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Scenario& scenario) {
   bool can_probe = scenario.cluster.nodes >= drafting::kNodes;
   for (NodeId node = 0; can_probe && node < drafting::kNodes; ++node)

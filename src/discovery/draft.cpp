@@ -56,7 +56,7 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 # probability = "20%"
 {log})";
 
-/// A candidate configuration, and what a probe of three nodes observed with it.
+/// One way to configure the server, and what a short run of three nodes observed with it.
 struct Draft {
   scenario::ProgramConfig programs;
   drafting::InitialProbe seen;
@@ -91,10 +91,11 @@ std::vector<PortInCommand> ports_in_command(std::string_view command) {
   return all;
 }
 
-/// Replaces the port numbers in `command` with placeholders, for nodes that share one host. A port that the
-/// node listens on becomes {port} or {port+N}, relative to `base`. Another port belongs to a peer if it is
-/// close to one of those, or if the node tried to connect to it. A single peer port becomes {first:…}, and a
-/// list of them becomes {peers…} or {nodes…}.
+/// Replaces the port numbers in `command` with placeholders, for nodes that share one machine and so need
+/// different ports. A port that the node listens on becomes {port} or {port+N}, relative to `base`. Another
+/// port is taken for a peer's if it is close to one of the node's own, or if the node tried to connect to it.
+/// A single peer port becomes {first:…}, the bootstrap node's. A list of them becomes {peers…}, or {nodes…}
+/// if it includes the node's own port.
 std::string with_placeholders(const std::string& command, int base, const drafting::InitialProbe& seen) {
   constexpr int kNear = 20;
   const auto is_own = [&](int port) {
@@ -164,9 +165,9 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
   return text;
 }
 
-/// Probes deployments of the command, and returns the best one. Each node gets its own machine, unless the
-/// nodes communicate only if they share a host. Three or more consecutive ports suggest that one process
-/// hosts all nodes.
+/// Tries ways to deploy the command in short runs, and returns the best one. Each node gets its own machine,
+/// unless the nodes communicate only if they share one. Three or more consecutive ports suggest that one
+/// process runs all nodes.
 Draft best_draft(const std::string& command, const drafting::InitialProbe& alone) {
   const Ports& ports =
       count_consecutive_ports(alone.udp) > count_consecutive_ports(alone.tcp) ? alone.udp : alone.tcp;

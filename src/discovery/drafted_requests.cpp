@@ -77,11 +77,12 @@ std::string as_comments(std::string_view lines) {
 /// Candidate requests as lines of TOML, and the result of running the draft with them.
 struct TriedLines {
   std::string lines;
-  /// Whether the candidate has `identity`, and so observes the most. A bug that it shows must not be hidden
-  /// by falling back to a weaker candidate.
+  /// Whether the candidate includes the request `identity`, which returns the id that a node generated for
+  /// itself. Such a candidate can tell a node's incarnations apart. So if it shows a bug, that bug must not
+  /// be hidden by falling back to a candidate that cannot.
   bool has_identity = false;
-  /// Whether the candidate matches log lines about deaths. A death learned by gossip may be logged with
-  /// different words.
+  /// Whether the candidate detects dead peers by a pattern for log lines. It may then miss a death that a
+  /// node learned by gossip and logged in different words, so a missed death does not prove a bug.
   bool may_miss_deaths = false;
   TrialResult trouble = {};
 

@@ -30,8 +30,9 @@ DraftedRequests guessed_requests(const drafting::InitialProbe& seen, std::uint16
 using TryRequests = std::function<TrialResult(const DraftedRequests& requests, std::string_view faults)>;
 
 /// Infers requests from a run of three nodes, and tests the candidates with `why_not`. A request that does
-/// not work is commented out. `is_evaluated_anyway` says that the description needs no working request, as
-/// for a compose file.
+/// not work is commented out. `is_evaluated_anyway` says that the description is usable even if no request
+/// works, as one that extends a compose file is. Otherwise, the draft then asks the user to write the
+/// requests.
 DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::InitialProbe& seen,
                                std::uint16_t port, const TryRequests& why_not, bool is_evaluated_anyway);
 

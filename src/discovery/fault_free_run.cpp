@@ -14,8 +14,9 @@ namespace hearsay::discovery {
 
 namespace {
 
-/// Runs the scenario once, with a traffic limit. Without the limit, a traffic storm would stall the command
-/// before its first result. Ending early is safe, since the run has observed the services by then.
+/// Runs the scenario once, with a limit on its packets. Without the limit, nodes that flood the network (a
+/// traffic storm) would stall the command before its first result. Ending the run at the limit is safe, since
+/// it has observed the containers' ports and peers by then.
 metrics::Outcome outcome_of_one_run(runner::Runner& runner, scenario::Scenario scenario) {
   constexpr std::uint64_t kPacketsOfNode = 10'000;
   scenario.plan.traffic_limit = {kPacketsOfNode * scenario.cluster.nodes, 10 * kSecond};
@@ -28,8 +29,9 @@ metrics::Outcome outcome_of_one_run(runner::Runner& runner, scenario::Scenario s
 
 }  // namespace
 
-/// `nodes.hangs_after` is set to the value that it already has. Once any setting changes [nodes], the reader
-/// accepts values that no request uses.
+/// This run may have fewer requests than the description, so a placeholder in `nodes.values` may be unused.
+/// The scenario reader rejects that, unless a setting overrides some key of [nodes]. So `nodes.hangs_after`
+/// is overridden, with the value that it already has.
 Services services_after(runner::Runner& runner, const scenario::Table& tree, const scenario::Scenario& read,
                         const std::string& length) {
   const std::vector<std::string> settings = {

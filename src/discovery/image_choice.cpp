@@ -19,8 +19,8 @@
 namespace hearsay::discovery {
 namespace {
 
-/// Returns the container of a node. With `nodes.pinned = false`, the pin is removed from its image name, so
-/// that the current image is used.
+/// Returns the container of a node. Its image name may end in a *pin*, "#sha256:…", which selects one exact
+/// image. With `nodes.pinned = false`, the pin is removed, so that the current image of that name is used.
 scenario::Container wanted_container(const scenario::Scenario& read, NodeId node) {
   scenario::Container container = container_of(read, node);
   if (!read.programs.pins_images && images::has_pin(container.image))
@@ -57,7 +57,8 @@ std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
 /// Returns a caveat if the image may be out of date. The text continues a sentence that starts with the
 /// image's name.
 std::optional<std::string> caveat_for(const scenario::Container& container, const images::Image& image) {
-  // The images that this process has pinned. They get no caveat if a completed description is loaded again.
+  // The images whose pins this process added itself. Those pins are up to date, so they cause no warning if
+  // the description is loaded again with them.
   static std::set<std::string> chosen;
   if (!images::has_pin(container.image)) {
     chosen.insert(image.pinned());
@@ -84,7 +85,8 @@ void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
 CompletedDescription with_images(scenario::Table tree, const scenario::Scenario& read) {
   host::Isolation::check_for_images();
   const std::map<std::string, std::string> built_as = build_all(read);
-  // A scenario saved from this run must keep its pins, so that it runs the same images.
+  // Remove `pinned = false`. Otherwise a scenario saved from this run would ignore its pins, and might run
+  // other images.
   tree.table_at("nodes").erase("pinned");
   std::set<std::string> caveats;
   for (const NodeId node : nodes_with_images(read)) {

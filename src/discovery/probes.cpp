@@ -87,8 +87,9 @@ std::string name_of_probe(std::size_t number, std::uint16_t port) {
   return fmt::format("probe-{}-{}", number, port);
 }
 
-/// Adds each probe to `keys` as an invariant on its default port, or on every TCP port of the node if the
-/// default port is closed.
+/// Adds each probe, a test request from the server's shipped description, to the [nodes] table `keys`. It
+/// becomes an invariant, since a run records the responses to those. It is sent to its default port, or to
+/// every TCP port of the node if the default port is closed.
 void add_probes(std::vector<Table> probes, const metrics::ProgramResult::Service& service, Table& keys) {
   for (std::size_t i = 0; i < probes.size(); ++i)
     for (const std::uint16_t port : service.tcp)

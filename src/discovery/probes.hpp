@@ -1,4 +1,5 @@
-// Finds out how to query the containers of a known server: on which ports, and with which credentials.
+// Finds out how to query the containers of a known server: on which ports, and with which credentials. It
+// does so with test requests, called *probes*.
 //
 // The server's description in scenarios/servers/images has two lists for this purpose.
 //
@@ -7,8 +8,9 @@
 // on none, the node gets no request for that port. Optional keys:
 //  - `for`: a failure disables only the listed keys of [nodes].
 //  - `value`: the name under which to save the text that the request's pattern captures.
-//  - `selects`: a name for the set of nodes on which the probe succeeds, for use in `needs_all`, `needs_any`
-//    and `needs_quorum`.
+//  - `selects`: a label, such as "voters", for the nodes on which the probe succeeds. An invariant can use it
+//    in `needs_all`, `needs_any` or `needs_quorum`, to apply only while all, one or most of those nodes are
+//    up.
 //  - `caveat`, `refusal`: the probe detects a bad setting. If it succeeds, this text becomes a warning or an
 //    error, respectively.
 //
@@ -17,7 +19,8 @@
 //
 // The description may also have these keys:
 //  - `quiet`: the recovery period, as an expression over the probed values.
-//  - `premises`: for each named invariant of the base description, the keys that replace its `needs_all`.
+//  - `premises`: by invariant, the `needs_…` keys that apply in containers. They replace the invariant's
+//    `needs_all` from the server's ordinary description in scenarios/servers.
 //  - `formed_by`: an invariant that must hold without faults, or else the cluster counts as not formed.
 //
 // A probe tests only whether a request is possible, not whether the cluster is healthy. So a check whose
@@ -42,7 +45,7 @@ struct NodeAccess {
   std::map<std::int64_t, std::int64_t> ports = {};
   std::set<std::string> refused = {};  ///< The keys of [nodes] that do not work on this node.
   scenario::Table keys = {};  ///< The keys of [nodes] that this node needs, such as `login` and `values`.
-  std::set<std::string> selected_by = {};  ///< The `selects` names of the probes that succeeded.
+  std::set<std::string> selected_by = {};  ///< The labels (`selects`) of the probes that succeeded.
   bool needs_credentials = false;
   std::set<std::string> caveats = {};
   /// Why the node's configuration cannot be tested; empty if it can.

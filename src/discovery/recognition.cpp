@@ -34,8 +34,8 @@ class Recognition {
               const FirstRun& first, ServerCandidate server)
       : runner_(runner), done_(done), read_(read), first_(first), server_(std::move(server)) {}
 
-  /// Adds the requests for the main cluster. Returns false, and leaves the tree unchanged, if neither members
-  /// nor data can be checked.
+  /// Adds the requests for the main cluster, the one whose membership and writes the scenario checks. Returns
+  /// false, and leaves the tree unchanged, if neither can be checked.
   bool add() {
     for (NodeId node = 0; node < read_.cluster.nodes; ++node)
       if (!server_.request_tables.contains(node)) table_of_node(tree_, read_, node).set("member", false);
@@ -166,9 +166,10 @@ class Recognition {
     return trouble;
   }
 
-  /// Adds the requests one at a time, after they have failed together. If the cluster does not form,
-  /// `members` is kept, so that the command's real run reports which node is missing. If the description has
-  /// a job, Hearsay does not join the nodes, since that may be the job's purpose.
+  /// Adds the requests one at a time, after a run with all of them has failed. If the cluster does not form,
+  /// `members` is kept, so that the user's actual run reports which node is missing. Hearsay may join the
+  /// nodes itself, but not if some container exits when finished (a job), since joining them may be that
+  /// container's purpose.
   void take_one_by_one() {
     if (nodes_with("members") > 0 && take_if_evaluable({"identity"}).has_run()) {
       take({"members"});
@@ -248,8 +249,8 @@ class Recognition {
   Keys taken_;
   bool has_setup_ = false;
   bool has_formed_ = true;
-  // Whether the write check failed without faults. The shipped expectations, which may turn a lost write into
-  // a warning, are then not added.
+  // Whether a run without faults failed the checks of `write` and `read`. The expectations of the known
+  // server's description are then not added, since they may turn a lost write into a mere warning.
   bool loses_without_faults_ = false;
 };
 
@@ -269,8 +270,8 @@ std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenari
   return all;
 }
 
-/// Adds a caveat for each job that has the servers' `image` but received no packets. It may really be a
-/// server that exited with 0 because of a bad option.
+/// Adds a warning for each container that was taken for a job because it exited with 0, but that has the
+/// servers' `image` and received no packets. It may really be a server that exited because of a bad option.
 void flag_idle_jobs(const std::string& image, const scenario::Scenario& read, const Services& services,
                     CompletedDescription& done) {
   for (const NodeId node : nodes_with_images(read))

@@ -14,7 +14,7 @@
 
 namespace hearsay::discovery {
 
-/// Returns the table that describes a node: that of its group, or else [nodes].
+/// Returns the TOML table that describes a node: the [[nodes.group]] table that selects it, or else [nodes].
 scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& read, NodeId node);
 
 /// Returns the [cluster] and [nodes] tables of `tree` as TOML, without the keys `logs` and `coverage`.

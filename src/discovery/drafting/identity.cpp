@@ -83,8 +83,9 @@ class IdentityFinder {
            users != users_.end() && users->second.size() > 1 && !plain_.node_of(word);
   }
 
-  /// Returns candidate patterns as (length, pattern), shortest first. They come from node 0's lines before
-  /// the kill, since a node logs its identity at startup.
+  /// Returns candidate patterns that capture a node's identity in a log line, as (length, pattern), shortest
+  /// first. They come from the lines that node 0 logged before any node was killed, since a node logs its
+  /// identity at startup.
   std::set<std::pair<std::size_t, std::string>> patterns_of(const std::vector<NodeOutput>& lines) const {
     constexpr std::size_t kMaxPatterns = 2'000;
     std::set<std::pair<std::size_t, std::string>> all;

@@ -1,7 +1,7 @@
 #pragma once
 
-// Finds out whether an unknown program is a server, and of which kind. The program runs on a virtual machine,
-// so it opens no real port.
+// Finds out whether an unknown program is a server, and of which kind, in short runs called *probes*. The
+// program runs on a simulated ("virtual") machine, so it opens no real port.
 
 #include <cstdint>
 #include <functional>

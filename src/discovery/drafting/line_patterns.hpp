@@ -26,7 +26,8 @@ std::vector<std::string> patterns_around(std::string_view line, std::string_view
 /// Whether a pattern contains a literal word, and so matches only one kind of line.
 bool has_plain_word(std::string_view pattern);
 
-/// The logs after applying the filter `jq`. If `jq` is empty, `lines` has the lines that are not JSON.
+/// The logs as plain text: what the filter `jq` prints for each JSON log line. If `jq` is empty, `lines`
+/// instead has the log lines that are not JSON.
 struct LogProjection {
   std::string jq;
   std::vector<NodeOutput> lines = {};

@@ -58,7 +58,8 @@ bool is_error_message(std::string_view line) {
   return error.is_in(line) && !conclusion.is_in(line);
 }
 
-/// Generates candidate patterns from the log lines that name the victim, and records the `Sightings` of each.
+/// Generates candidate patterns from the log lines that name the *victim*, the one node that the observed run
+/// killed and restarted. Records where each pattern matches.
 class Candidates {
  public:
   Candidates(const std::vector<NodeOutput>& lines, const NodeNaming& naming) {
@@ -67,8 +68,8 @@ class Candidates {
     constexpr std::size_t kMaxBytes = 400;  // Only this prefix of a line is used to generate patterns.
     constexpr int kMaxAlike = 3;            // The maximum number of similar lines used per node and phase.
     std::vector<const NodeOutput*> informative;
-    // Counts similar lines. Each word position has its own count, since the "01" of a date also seems to name
-    // a node.
+    // Counts similar lines, separately for each position at which a word names a node. Otherwise a word such
+    // as the "01" of a date, which also seems to name a node, would use up the `kMaxAlike` lines.
     std::map<std::tuple<ObservationPhase, NodeId, NodeId, std::string, int>, int> alike;
     for (const NodeOutput& line : lines) {
       if (line.when > ObservationPhase::after) break;
@@ -179,9 +180,9 @@ std::string with_incarnation(std::string_view line, std::string_view name, std::
   return pattern + pattern_for({done, std::max(done, matched.end())});
 }
 
-/// Extends both patterns to capture an incarnation id, or returns nothing if the lines have none. The id is a
-/// word that the line about the victim's death shares with the line about its earlier start, but not with the
-/// line about its later start.
+/// Extends both patterns to capture an id that distinguishes the victim's incarnations, or returns nothing if
+/// the lines have none. The victim was restarted twice. The id is a word in the line about its second death
+/// that also occurs in the line about its first restart, but not in the line about its second restart.
 std::optional<MemberPatterns> with_incarnations(const MemberPatterns& patterns,
                                                 const std::vector<NodeOutput>& lines,
                                                 const NodeNaming& naming) {

@@ -16,9 +16,11 @@ struct MemberPatterns {
   std::string gone;
 };
 
-/// Returns patterns with which each node sees the others alive before the kill, and both survivors see the
-/// victim fail. After the quick restart, the patterns must not mistake the end of the victim's previous
-/// incarnation for a new death. Returns nothing if the logs allow no such patterns.
+/// Derives the patterns from the logs of three nodes, of which one, the *victim*, was killed and restarted,
+/// and then killed again and restarted within a second. By the patterns, each node must see the others alive
+/// before the first kill, and both survivors must see the victim fail. After the second restart, they must
+/// not mistake the end of the victim's previous incarnation for a new death. Returns nothing if the logs
+/// allow no such patterns.
 std::optional<MemberPatterns> member_patterns_in(const std::vector<NodeOutput>& lines,
                                                  const NodeNaming& naming);
 

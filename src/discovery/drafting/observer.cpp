@@ -31,8 +31,9 @@ class Observer final : ServerTrial {
            const std::function<bool()>& is_interrupted)
       : ServerTrial(programs, is_interrupted), command_(programs.command), seen_(seen) {}
 
-  /// Runs all phases, and derives the suggestions. A single digit counts as a node's name only if the command
-  /// contains {id}.
+  /// Runs the nodes through all phases of `ObservationPhase`, and derives candidate requests from their logs
+  /// and responses. In those, a single digit counts as a node's name only if the command contains {id}, the
+  /// node's number.
   Suggestions suggest() {
     start_all();
     pass(30 * kSecond);

@@ -22,8 +22,9 @@ const scenario::Pattern& any_number() {
   return number;
 }
 
-/// Returns `request`, with `shows_own` set, if nodes 0 and 1 each show the other's version, and no node shows
-/// a number that was never written.
+/// Returns `request` if it works as a read, given the numbers that it `found` on each node. Nodes 0 and 1
+/// must each show the version that was written to the other, and no node may show a number that was never
+/// written. The result's `shows_own` says whether node 0 also shows the version that was written to it.
 std::optional<scenario::RequestSpec> if_it_reads(scenario::RequestSpec request, const NumbersOfNodes& found,
                                                  const AcknowledgedWrite& written,
                                                  const ServerObservations& observed) {

@@ -64,7 +64,8 @@ std::vector<scenario::RequestSpec> requests_for_members(const ServerObservations
 
 }  // namespace
 
-/// Candidates with `identity` come first, since they distinguish the incarnations of a node.
+/// Candidates for `members` that come with an `identity` request (which returns the id that a node generated
+/// for itself) are listed first, since they distinguish the incarnations of a node.
 Suggestions suggestions_from(const ServerObservations& observed, const NodeNaming& plain) {
   Suggestions all = {.after_kill = lines_after_kill(observed.lines)};
   if (const std::optional<IdentityRequest> own = find_identity_request(observed, plain))

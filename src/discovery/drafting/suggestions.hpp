@@ -30,8 +30,8 @@ struct Suggestions {
   std::map<std::string, std::string> headers = {};
   /// Whether the server demands credentials that its command does not contain.
   bool needs_credentials = false;
-  /// Sample lines that the survivors logged after the kill. Kinds of line that did not occur before the kill
-  /// come first.
+  /// Sample lines that the other nodes logged after one node was killed. Kinds of line that did not occur
+  /// before the kill come first.
   std::vector<std::string> after_kill = {};
 };
 

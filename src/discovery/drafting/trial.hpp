@@ -1,7 +1,7 @@
 #pragma once
 
-// The base class of the probes. It runs up to three nodes of an unknown server on a fault-free network, and
-// has a blocking client.
+// The base class of the short runs that examine an unknown server. It runs up to three nodes on a fault-free
+// network, and has a blocking client.
 
 #include <functional>
 
@@ -20,7 +20,7 @@ class ServerTrial : public harness::Cluster::Listener {
   void start_all();
 
   /// Advances virtual time by `time`. Stops early if node 0 exits, if `is_done` returns true, or if the
-  /// programs take too many steps, as when one floods its output.
+  /// programs cause too many events, as when one floods its output.
   void pass(Duration time, const std::function<bool()>& is_done = {});
 
   /// Sends a request, and waits for the response. Its status is `missing` if the node is not running, or if
@@ -30,7 +30,7 @@ class ServerTrial : public harness::Cluster::Listener {
   harness::Cluster& cluster() { return cluster_; }
   bool have_talked() const { return have_talked_; }
 
-  /// Called after each step of virtual time.
+  /// Called each time `pass` has advanced virtual time and let the nodes run.
   virtual void stepped() {}
 
  private:

@@ -30,8 +30,8 @@ std::set<NodeId> nodes_among(const Words& words, const NodeNaming& naming) {
   return nodes;
 }
 
-/// Whether both survivors list the victim before the kill but not after it, and list each other throughout.
-/// Later phases are ignored, since the restarted victim may fail to rejoin.
+/// Whether nodes 0 and 1 both list the killed node (`kVictim`) before its kill but not while it is down, and
+/// list each other throughout. The phases after its restart are ignored, since it may fail to rejoin.
 bool follows_the_kill(ViewsOfPhases views) {
   return std::ranges::all_of(std::array<NodeId, 2>{0, 1}, [&](NodeId node) {
     const std::set<NodeId>& before = views[{ObservationPhase::before, node}];

@@ -10,8 +10,9 @@
 
 namespace hearsay::drafting {
 
-/// Each of these two functions returns a request with which both survivors list all their peers before the
-/// kill, and list each other but not the victim after it. It returns nothing if there is no such request.
+/// Both functions look at a run of three nodes in which one node was killed. Each returns a request with
+/// which the two other nodes list all their peers before the kill, and list each other but not the killed
+/// node after it. It returns nothing if there is no such request.
 std::optional<scenario::RequestSpec> view_in_lines(const std::vector<NodeOutput>& lines,
                                                    const NodeNaming& naming);
 std::optional<scenario::RequestSpec> view_in_responses(const PolledRequest& polled, const NodeNaming& naming);
