@@ -35,7 +35,7 @@ class CountingRunner final : public Runner {
     next_.run_each(scenarios, count_and_take, watch);
   }
 
-  /// Forwards the grid without counting its effort.
+  /// Forwards the call. The work of these runs is not counted.
   void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
                 const OutcomeCallback& keep, RowWatch& watch) override {
     next_.run_grid(rows, runs, keep, watch);

@@ -99,9 +99,9 @@ std::string difference_between(const Messages& first, const Messages& second) {
                                                      first.size(), second.size());
 }
 
-/// The determinism check for a user's program. It compares the run logs as well as the digests, because
-/// events do not contain the bytes of messages. A difference is caused by the program, so this throws
-/// `CannotRun` instead of `Bug`.
+/// The determinism check for a user's program. It compares the recorded messages of the two runs as well as
+/// the hashes of their events, because events do not contain the bytes of messages. A difference is caused by
+/// the program, so this throws `CannotRun` instead of `Bug`.
 metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Scenario scenario,
                                   engine::Observer& observer) {
   scenario.plan.keeps_run_log = true;
@@ -112,7 +112,8 @@ metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Sc
   scenario.programs.logs.clear();
   metrics::Outcome second = again(scenario, observer);
   outcome.interrupted = second.interrupted;
-  // The second run may have been stopped before a crash that the first one had.
+  // Do not compare the runs if the second was interrupted: it may have stopped before something that the
+  // first one recorded, such as a crash.
   if (outcome.interrupted) return outcome;
   const auto& first = outcome.programs.value().run_log->messages;
   const auto& other = second.programs.value().run_log->messages;

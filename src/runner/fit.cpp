@@ -30,7 +30,8 @@
 namespace hearsay::runner {
 namespace {
 
-/// The estimate for a simulation whose trial has used up the available memory.
+/// The estimate that is returned if even a *trial*, a scaled-down copy of the simulation that is run to
+/// measure its memory, uses up the available memory.
 constexpr double kNoSpace = std::numeric_limits<double>::infinity();
 
 /// The size of a simulation. Its memory use is roughly proportional to `nodes` times `fanout`.
@@ -67,10 +68,11 @@ double max_messages(const scenario::Scenario& scenario) {
   return messages;
 }
 
-/// Returns the sizes of the trials, smallest first. Each is a quarter of the next. Containers grow by
-/// doubling, so with this ratio they have the same load factor in each trial as in the real run.
+/// Returns the sizes of the trials, smallest first. Each is a quarter of the next. Vectors and hash tables
+/// grow by doubling, so with this ratio they are equally full in each trial and in the real run.
 std::vector<Size> trial_sizes(Size size) {
-  // Trials with fewer nodes are used only if there would otherwise be fewer than two trials.
+  // The usual minimum number of nodes in a trial. Smaller trials are used only if there would otherwise be
+  // fewer than two.
   constexpr NodeId kTypical = 16;
   std::vector<Size> sizes;
   for (;;) {
@@ -170,7 +172,7 @@ bool remembers_links(const scenario::Fault& fault) {
 /// as it is clear that the run needs less than `enough`, or far more than `limit`. Returns 0 if a trial
 /// fails, and `kNoSpace` if even a trial does not fit.
 double bytes_needed(const scenario::Scenario& scenario, bool with_events, double enough, double limit) {
-  // Less growth between two trials may be noise, or a fixed cost.
+  // The smallest growth in memory between two trials that is trusted. Less may be noise, or a fixed cost.
   constexpr double kClearGrowth = 64 * kMebibyte;
   const bool has_links = std::ranges::any_of(scenario.faults, remembers_links);
   const Size all = size_of(scenario);
@@ -182,14 +184,16 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
   for (const Size size : trial_sizes(all)) {
     const double share = size.product() / all.product();
     const double bytes = peak_bytes(shrunk_to(size, scenario), with_events);
-    // The earlier trials gave a number, which is more useful than `kNoSpace`.
+    // This trial did not fit, as the earlier ones had predicted. Return their estimate, since an error
+    // message with a number is more useful than `kNoSpace`.
     if (bytes == kNoSpace && trials >= 2 && need > limit) break;
     if (bytes == 0 || bytes == kNoSpace) return bytes;
     const double growth = std::max(bytes - last_bytes, kMebibyte);
     need = bytes + growth / (share - last_share) * (1 - share);
     if (bytes + growth / share * (has_links ? 1 / share : 4) <= enough) break;
     const bool is_clear = ++trials >= 2 && growth >= kClearGrowth;
-    // If memory is proportional to the size, each trial grows four times as much as the one before.
+    // Stop if the run clearly fits and memory grows about linearly with the size. With linear growth, each
+    // trial adds four times as much memory as the one before.
     if (is_clear && growth <= 5 * last_growth && need < limit / 2) break;
     // Memory use can level off, for example if a version never reaches all nodes. So only a large trial is
     // enough evidence that the run does not fit.

@@ -29,8 +29,8 @@ scenario::Registry make_known() {
   known.zero_metrics = [](const scenario::Scenario& scenario) {
     std::vector<const checks::MetricSpec*> all =
         checks::metrics_that_are(checks::MetricSpec::Zero::always, scenario);
-    // Stored results identify an expectation by its index. This metric goes last, so that it shifts no other
-    // index.
+    // Each metric in `all` becomes an implicit expectation that it is zero, and stored results identify an
+    // expectation by its index. So `kUndelivered` goes last, where it shifts the index of no other one.
     if (scenario.programs.server && scenario::has_last_writes(scenario) && !scenario.faults.empty())
       all.push_back(checks::metric_named(checks::kUndelivered));
     return all;

@@ -50,7 +50,8 @@ class OverloadWatch final : public ForwardingObserver<> {
   std::function<void()> on_overload_;
 };
 
-/// The pool of `run_each`. It has a single series, in which each run has a different scenario.
+/// The thread pool of `run_each`. It runs each scenario once, and delivers the results in the order of the
+/// scenarios.
 class Batch final : public OrderedPool {
  public:
   /// `refused[i]` is the exception that prevents scenario `i` from starting, or null if it can start.

@@ -67,8 +67,9 @@ std::optional<OrderedPool::Task> OrderedPool::take() {
   return {};
 }
 
-/// Marks the next run of one series as started, and returns it. Returns nothing if the length, the start
-/// limit or the lookahead limit allows none. The caller holds the lock.
+/// Marks the next run of one series as started, and returns it. Returns nothing if all its runs have started,
+/// if `set_start_limit` holds the next one back, or if too many results already wait for an earlier run
+/// (`kMaxAheadPerThread`). The caller holds the lock.
 std::optional<OrderedPool::Task> OrderedPool::take_from(std::size_t number, Series& series) {
   std::uint32_t end = std::min<std::uint32_t>(length_, start_limit_);
   if (shape_.is_lookahead_bounded) end = std::min(end, series.consumed + kMaxAheadPerThread * shape_.threads);

@@ -80,7 +80,8 @@ class OrderedPool {
   std::uint64_t started() const { return started_; }
 
   /// Calls `report` if `task` is the oldest unconsumed run of its series, and no result of that series is
-  /// being consumed. So `report` never overlaps with `consume` for the same series.
+  /// being consumed. So only one of several parallel runs reports its progress, and `report` never overlaps
+  /// with `consume` for the same series.
   void if_oldest(const Task& task, const std::function<void()>& report);
 
  private:

@@ -127,8 +127,8 @@ void Progress::report_failure() {
         fmt::format("✗ {}{}{}", what_, what_.empty() ? "" : ", ", std::exchange(failure_, "")));
 }
 
-/// Reports the progress within a run, but only until the part's first run has finished. After that, the
-/// status line only counts runs.
+/// Reports the progress within a run, but only until the first run of this part of the `WorkPlan` (such as
+/// one scenario) has finished. After that, the status line only counts runs.
 void Progress::progress(const engine::Progress& progress) {
   constexpr double kMaxOfRun = 0.99;
   report_failure();

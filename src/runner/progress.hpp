@@ -49,7 +49,8 @@ enum class EstimateKind : std::uint8_t {
   at_least,
   at_most,
   if_unchanged,  ///< The estimate holds only if `check` finds no regression.
-  unknown,       ///< There is no estimate, since runs are added until a change is decided.
+  /// There is no estimate, since a comparison keeps adding runs until it can tell whether a metric changed.
+  unknown,
 };
 
 /// The progress of a whole command.
@@ -66,8 +67,8 @@ class Listener {
  public:
   virtual ~Listener() = default;
 
-  /// Replaces the current status line with `line`. An empty line means that the current step of the work has
-  /// ended.
+  /// Replaces the current status line with `line`. An empty line means that the activity which it described
+  /// has ended.
   virtual void progress(const std::string& /*line*/) {}
 
   /// Reports the progress of the whole command, to be shown with the following status lines. `completion` is
@@ -81,8 +82,8 @@ class Listener {
 /// Returns a listener that ignores everything.
 Listener& nobody();
 
-/// The rate-limited status line of one step of the work. The destructor notifies the listener that the step
-/// has ended.
+/// The rate-limited status line of one activity, such as measuring memory. The destructor notifies the
+/// listener that the activity has ended.
 class ProgressLine {
  public:
   explicit ProgressLine(Listener& listener) : listener_(listener) {}

@@ -9,7 +9,7 @@
 namespace hearsay::runner {
 namespace {
 
-/// The pool of `run_all`. It has a single series, with one run for each seed.
+/// The thread pool of `run_all`. It makes one run for each seed, and merges the outcomes in seed order.
 class Repeater final : public OrderedPool {
  public:
   Repeater(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,

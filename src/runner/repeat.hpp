@@ -52,14 +52,16 @@ using HasEnoughRuns = std::function<bool(const metrics::Outcome& merged)>;
 ///  - If it was interrupted, the result has the earlier runs and its partial outcome.
 ///  - If it threw, the result has the earlier runs and the exception.
 ///  - If `watch` interrupts between two runs, the result has the finished runs.
-/// In all these cases, the outcome is marked as interrupted. The runs of a user's program are an exception:
-/// after an interruption, all that have started count.
+///
+/// In all these cases, the outcome is marked as interrupted. For a user's program, an interruption keeps
+/// more: all runs that have started count.
 ///
 /// If `enough` is set, `repeat` is only the maximum. Once `enough` returns true, later runs are discarded.
-/// The outcome is marked as `sequential`. If `step` is also set, no run starts only to be discarded: the
-/// first run executes alone, and `enough` is called before each further batch of at least `step` runs.
+/// The outcome is marked as `sequential`, so that the statistics allow for a number of runs that depended on
+/// their results. If `step` is also set, no run starts only to be discarded: the first run executes alone,
+/// and `enough` is called before each further batch of at least `step` runs.
 ///
-/// Memory holds the merged outcome, and at most `kMaxAheadAThread` unmerged outcomes per thread.
+/// Memory holds the merged outcome, and at most `kMaxAheadPerThread` unmerged outcomes per thread.
 Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
              RunWatcher& watch, const HasEnoughRuns& enough = {}, std::uint32_t step = 0);
 

@@ -9,7 +9,8 @@
 namespace hearsay::runner {
 namespace {
 
-/// The pool of `run_rows`. It has one series for each row.
+/// The thread pool of `run_rows`. `Task::series` is the index of a row, and `Task::index` is added to that
+/// row's seed.
 class RowRunner final : public OrderedPool {
  public:
   RowRunner(const std::vector<const scenario::Scenario*>& rows, std::uint32_t repeat, std::uint32_t jobs,

@@ -38,7 +38,7 @@ using OutcomeCallback = std::function<void(std::size_t row, metrics::Outcome out
 /// Rows start in order. If `watch` interrupts, or if a run or `keep` throws, everything stops early, and
 /// unfinished rows are dropped. Returns the exception of the first row that threw, or null.
 ///
-/// For each row in progress, memory holds its merged outcome, and at most `kMaxAheadAThread` unmerged
+/// For each row in progress, memory holds its merged outcome, and at most `kMaxAheadPerThread` unmerged
 /// outcomes per thread.
 std::exception_ptr run_rows(const std::vector<const scenario::Scenario*>& rows, std::uint32_t repeat,
                             std::uint32_t jobs, const Run& run, const OutcomeCallback& keep, RowWatch& watch);

@@ -25,7 +25,8 @@
 namespace hearsay::runner {
 namespace {
 
-constexpr int kMaxFailuresOfTask = 3;  // Consecutive failures without a new result.
+// How often in a row a task may fail without a new result before it is given up.
+constexpr int kMaxFailuresOfTask = 3;
 constexpr int kMaxFailuresOfQueue = 5;
 
 // The batch script of each task. Its shell traps SIGTERM, so that Hearsay has time to save the task's part
@@ -59,8 +60,9 @@ TaskLog read_task_log(const std::string& path) {
   std::ifstream file(path);
   for (std::string line; std::getline(file, line);) {
     const bool is_exit = line.starts_with(kExit);
-    // Exit code 69 alone is no sign of a bad machine: it may also mean that one row cannot run anywhere. So
-    // the message must mention "this machine".
+    // Decide whether the machine is to blame. Exit code 69 ("cannot run here") alone does not show that,
+    // since one row of a sweep may be unable to run on any machine. So for that code, the task's output must
+    // mention "this machine".
     if (is_exit) log.is_unfit = unfit.contains(line.substr(kExit.size())) || is_machine_failure;
     is_machine_failure |= line.contains("this machine");
     if (log.machine.empty() && line.starts_with(kMachine))
