@@ -15,8 +15,9 @@ std::string node_range(NodeId first, NodeId last) {
   return first + 1 == last ? fmt::format("[{}, {}]", first, last) : fmt::format("\"{}..{}\"", first, last);
 }
 
-/// Returns the TOML of the fault-free file. Its deadline leaves time for four full state exchanges. If there
-/// are writers, they are the first half of the nodes, which no fault of the suite kills.
+/// Returns the TOML of the fault-free file. Its deadline leaves time for four full state exchanges. If nodes
+/// write the versions instead of the initiator (`publish.entries` > 0), only the first half of the nodes do,
+/// since no fault of the suite kills those.
 std::string fault_free_keys(const scenario::Scenario& scenario, Duration round) {
   const Duration exchange = scenario.gossip.has("exchange") ? scenario.gossip.get<Duration>("exchange") : 0;
   const std::string writers =
@@ -35,8 +36,8 @@ std::string fault_free_keys(const scenario::Scenario& scenario, Duration round) 
 
 std::vector<SuiteFile> builtin_suite(const scenario::Scenario& scenario) {
   const NodeId nodes = scenario.cluster.nodes;
-  // The suite's times assume that a version is pushed for five rounds, so `round` grows if it is pushed for
-  // more.
+  // `round` is the unit of the suite's times, normally one gossip interval. Those times assume that a node
+  // forwards a version for five intervals, so the unit grows if `gossip.rounds` is greater.
   const std::uint64_t pushes =
       scenario.gossip.has("rounds") ? scenario.gossip.get<std::uint64_t>("rounds") : 0;
   const Duration round = scenario.gossip.get<Duration>("interval") *

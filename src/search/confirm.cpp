@@ -19,7 +19,7 @@ bool has_lasting_failure(const TestResult& result) {
                              [](const verdict::Failure& bug) { return bug.is_new() && !bug.may_recover(); });
 }
 
-/// Returns the extended wait that a run has made on its own, if any.
+/// If the run itself kept waiting beyond its recovery period, returns how long it waited.
 std::optional<metrics::ExtendedWait> overtime_in(const TestResult& result) {
   return result.missing() == 0 ? result.run_result().waits.needed : result.run_result().waits.outlasted;
 }
@@ -44,7 +44,9 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
   if (const metrics::RecoveryWaits& waits = result->run_result().waits;
       (waits.is_short || waits.has_short_round) && has_unrecorded_bug(*result)) {
     std::optional<TestResult> full = run(test, follow_ups::full_ending(scenario_for(test)));
-    // Full waits shift the later rounds, so the repeated run may miss a crash. That crash still counts.
+    // The first run cut short the wait after a round. With full waits the later rounds happen at other times,
+    // so the repeated run may miss a permanent failure, such as a crash. The first run's permanent failures
+    // then still count.
     if (waits.has_short_round && has_lasting_failure(*result) && full && !has_unrecorded_bug(*full)) {
       std::erase_if(result->bugs, [](const verdict::Failure& bug) { return bug.may_recover(); });
     } else {
@@ -72,19 +74,21 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
 Confirmation::End Confirmer::end_of(const Confirmation& run) const {
   using End = Confirmation::End;
   if (!run.result.fails()) return End::passes;
-  // A permanent failure needs no longer wait, and a run in real time gets none.
+  // A permanent failure cannot clear up with a longer recovery period, and a run in real time never gets one.
+  // So both fail as they are.
   if (run.result.missing() == 0 || run.result.outcome.lag) return End::fails;
   if (run.waited && !run.waited->is_progressing && !runner_.interrupted()) return End::fails;
   if (has_lasting_failure(run.result)) return End::not_awaited;
   if (run.waited && run.waited->has_progress) return End::still_recovering;
-  // If the longer wait was too expensive, a fixed test fails, and any other run gets no verdict.
+  // The cluster might have recovered, but a longer recovery period was too expensive to try. A fixed test
+  // then fails, and any other run gets no verdict.
   return run.test.is_fixed() ? End::fails : End::not_awaited;
 }
 
 // ---- Runs.
 
-/// Only servers extend their wait within a run. A read may itself repair a Maelstrom program, so its longer
-/// waits are separate runs.
+/// Only a run of servers may extend its own recovery period. For a program that speaks Maelstrom's protocol,
+/// a read may itself repair the state, so each longer period needs a separate run.
 scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnding> early) const {
   const bool is_server = program_.server().has_value();
   scenario::RunLimits limits = {.name = !test.is_fixed()          ? "generated"
@@ -146,7 +150,7 @@ bool Confirmer::are_hangs_confirmed(const Test& test, const scenario::Scenario& 
   return true;
 }
 
-// ---- The longer wait.
+// ---- Repeating a run with a longer recovery period.
 
 bool Confirmer::has_unrecorded_bug(const TestResult& result) const {
   return !std::ranges::all_of(result.bugs,
@@ -218,7 +222,8 @@ void Confirmer::remember(const verdict::Failure& bug) {
   const std::string stem = checks::stem_of(bug.finding);
   seen_.emplace(bug.signature(), bug.is_new());
   learned_.seen.try_emplace(bug.signature(), min_persistence(stem));
-  // A crash has only the stem of its signature until a follow-up run takes its stack.
+  // A run reports a crash without its stack frame, which only a follow-up run adds to the signature. So also
+  // remember the signature without the frame (`stem`), by which later runs recognize the crash.
   if (bug.finding.exit) learned_.seen.try_emplace(stem, 0);
 }
 
@@ -242,7 +247,8 @@ bool Confirmer::has_seen(const verdict::Failure& bug, const TestResult& result) 
          (bug.is_new() && signature_of(bug, result) != bug.signature());
 }
 
-/// Returns how long a failure with this signature stem must persist to count again.
+/// Returns how long a failure that was seen before must last in a later run to count as a recurrence. `stem`
+/// is its signature without the parts that follow-up runs add.
 Duration Confirmer::min_persistence(const std::string& stem) const {
   return recovered_after_.contains(stem) ? triage::min_persistence_after(recovered_after_.at(stem))
                                          : triage::kMinPersistence;

@@ -5,11 +5,13 @@
 // To save time, a run of a search may take shortcuts, such as ending early (see scenario/run_limits.hpp).
 // `Confirmer::confirm` rules out that a shortcut caused a failure, always in this order:
 //
-// 1. A new failure after a shortened ending or round is run again with full waits.
-// 2. A new hang is run again with the full hang timeout for its node. If the node was merely computing for
-//    long, the run is repeated, and no later run uses the short timeout.
-// 3. A new failure from which the cluster may still recover gets a longer recovery period, unless the run has
-//    already had one.
+// 1. If a run has a new failure, and cut short its wait for recovery at its end or after a round, it is
+//    repeated with full waits.
+// 2. Runs normally detect hangs with a shortened timeout. A run with a new hang is repeated with the full
+//    timeout for that node. If the node was merely computing for long, the test runs again, and no later run
+//    uses the short timeout.
+// 3. A new failure from which the cluster may still recover gets a longer recovery period (the "longer
+//    wait"), unless the run has already had one.
 // 4. The result updates the limits of later runs.
 //
 // Fixed tests, generated runs, and other failures found while shrinking all pass through here. A run is
@@ -55,8 +57,8 @@ class Confirmer {
             bool keeps_going)
       : runner_(runner), program_(program), listener_(listener), keeps_going_(keeps_going) {}
 
-  /// Returns the limits for a run of this test, given what has been learned so far. If `early` is set, the
-  /// run has that ending, and also ends at its first failure.
+  /// Returns the limits for a run of this test, given what earlier runs have shown. If `early` is set, it
+  /// says how soon the run may end after its faults, and the run also ends at its first failure.
   scenario::RunLimits limits_for(const Test& test, std::optional<scenario::RunEnding> early = {}) const;
 
   scenario::Scenario scenario_for(const Test& test, std::optional<scenario::RunEnding> early = {}) const;
@@ -81,8 +83,9 @@ class Confirmer {
   /// Notes that the search has recorded this bug, so that it needs no further confirmation.
   void remember(const verdict::Failure& bug);
 
-  /// Narrows a remembered symptom to `signature`, which names the kinds of fault that it needs. From now on,
-  /// the same symptom in a run without all those kinds counts as a different bug.
+  /// Replaces a remembered signature that names only a symptom, such as a lost write, with `signature`, which
+  /// also names the kinds of fault that the bug needs. From now on, the same symptom in a run without all
+  /// those kinds counts as a different bug.
   void remember_kinds(const std::string& signature);
 
   /// Returns the signature under which the search counts a bug of this result.
@@ -95,7 +98,7 @@ class Confirmer {
     recovery_period_ = std::max(recovery_period_, recovery_period);
   }
 
-  /// Returns what shrinking may assume for a failure with this finding.
+  /// Returns what earlier runs have shown that lets the runs for shrinking this failure end sooner.
   triage::ShrinkHints hints_for(const metrics::Finding& finding) const;
 
  private:
@@ -121,7 +124,8 @@ class Confirmer {
   std::vector<std::string> with_kinds_;  // The signatures of new failures that name their kinds of fault.
   std::set<std::string>
       confirmed_hangs_;  // The signatures of the hangs that have outlasted the full timeout.
-  // By signature stem: the longest time that a cluster took to recover from that finding.
+  // For each kind of finding: the longest time that a cluster took to recover from it. The key is
+  // `checks::stem_of`, the signature without the parts that follow-up runs add.
   std::map<std::string, Duration> recovered_after_;
   Duration recovery_period_ = std::max(
       kDefaultRecoveryPeriod, program_.server() ? 0 : program_.file.clients.recovery_period.value_or(0));

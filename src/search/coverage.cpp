@@ -27,8 +27,8 @@ using Category = record::CoverageItem::Category;
 constexpr const char* kMoreRuns = "more --runs";
 constexpr const char* kMarathon = "a partition of 20 minutes";
 
-// Sort keys for "Not tested": features come first, then unused actions, roles, knobs and faults, and then
-// checks.
+// Sort keys for the summary's list "Not tested": features come first, then unused actions, roles, knobs and
+// faults, and then checks.
 constexpr std::uint64_t kPlaceOfUnused = 1'000;
 constexpr std::uint64_t kPlaceOfChecks = 1'000'000;
 
@@ -36,7 +36,8 @@ std::string text_of(const testgen::Knob& knob, const scenario::Node& choice) {
   return fmt::format("{} = {}", knob.name, scenario::describe(choice));
 }
 
-/// Adds a goal for each action, role and knob value of the description.
+/// Adds a coverage goal (something that the search should test) for each action, role and knob value of the
+/// description.
 void want_choices_of(const ProgramUnderTest& program, Recorder& recorder) {
   const bool draws_actions = !std::ranges::contains(program.file.search.without, "action");
   for (const scenario::Server* server : scenario::servers_in(program.file.programs)) {
@@ -101,9 +102,9 @@ void note_promise(const std::string& what, bool is_tested, const std::string& ne
     recorder.want(promise, {what, needs, kPlaceOfChecks});
 }
 
-/// Requires that some run evaluates each expectation that the user asked for, unless it only warns. Those
-/// written in the description are exempt if `--only` excludes the search, since the chosen tests may not have
-/// the fault that they concern.
+/// Requires that some run evaluates each expectation that the user asked for, unless it only warns.
+/// Expectations written in the description are exempt if `--only` excludes the generated runs, since the
+/// chosen tests may not have the fault that such an expectation is about.
 void note_expectations(const TestResult& result, const TryPlan& plan, Recorder& recorder) {
   for (const auto& [own, evaluated] :
        std::views::zip(result.scenario.expectations, result.evaluation.expectations))
@@ -116,9 +117,9 @@ void note_expectations(const TestResult& result, const TryPlan& plan, Recorder& 
                    R"(a run that can check it, or severity = "warn"; here )" + evaluated.obstacle, recorder);
 }
 
-/// Requires that a request which has failed succeeds in some run. `join` and `setup` also run while the
-/// cluster forms, and the result does not list those successes. So their failures count only if a step needed
-/// them.
+/// Requires that each request of the description that has failed also succeeds in some run. The requests
+/// `join` and `setup` also run while the cluster forms, and the result does not list those successes. So
+/// their failures count only if a step needed the request.
 void note_requests(const TestResult& result, Recorder& recorder) {
   const auto note = [&recorder](const std::string& key, bool has_succeeded) {
     note_promise(quote(key), has_succeeded,
@@ -130,8 +131,8 @@ void note_requests(const TestResult& result, Recorder& recorder) {
   for (const auto& [key, why] : checks::broken_requests(result.run_result())) note(key, false);
 }
 
-/// The coverage item for any fault that drops messages. Any such fault can substitute for a random drop, but
-/// not for a partition.
+/// The coverage item which records that the program survived some fault that drops messages. It makes up for
+/// a test with random drops that got no verdict, but not for such a test with a partition.
 const record::CoverageItem kAnyDrop = {Category::survived, "any that drops"};
 
 bool drops_messages(const std::string& kind) {
@@ -155,8 +156,8 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
   const scenario::Server server = program.server().value_or(scenario::Server());
   const scenario::SearchConfig& search = program.file.search;
   std::uint64_t index = 0;
-  // Saved shard results identify a feature by its name. That is `what`, unless `name` preserves an older
-  // wording.
+  // Adds a goal for the feature `what` if `is_open`. Saved shard results identify the feature by its text.
+  // Where that text has been reworded, `name` is the old wording, so that saved results still match.
   const auto add = [&](bool is_open, const std::string& what, const std::string& suggestion,
                        const char* name = nullptr) {
     if (is_open)

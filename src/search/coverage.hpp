@@ -25,14 +25,15 @@ void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder);
 /// was evaluated after them.
 void note_coverage(const Test& test, const TestResult& result, const TryPlan& plan, Recorder& recorder);
 
-/// Returns the coverage name of the check that produced a finding, or "" if it has none.
+/// Returns the name under which the coverage summary lists the check that produced `finding`, or "" if it has
+/// none.
 std::string check_of(const metrics::Finding& finding);
 
 /// Records the kinds of fault that hit in a run without a new failure.
 void note_survival(const TestResult& result, record::RunCounts& counts);
 
-/// Returns the faults that other runs must have survived for this test to be allowed to stay without a
-/// verdict.
+/// Returns the kinds of fault of this test. If the test ends without a verdict, other runs that have passed
+/// with all these kinds make up for it.
 std::set<record::CoverageItem> faults_to_survive(const Test& test);
 
 record::SearchReach reach_of(const Confirmation& run);

@@ -34,8 +34,9 @@ std::string length_in_words(const Threshold& threshold, const testgen::TestCase&
                      threshold.is_least ? "" : "; less may be enough: no shorter one was seen to pass");
 }
 
-/// Describes a threshold, or returns "" if there is nothing to say. It says "survives" only of a value that
-/// was seen to pass.
+/// Describes a threshold, which says how large a quantity, such as a fault's length, must be for the failure
+/// to occur. Returns "" if there is nothing to say. The text says "survives" only of a value that was seen to
+/// pass.
 std::string in_words(const Threshold& threshold, const testgen::TestCase& test, bool has_faults) {
   if (threshold.of == Threshold::Category::length) return length_in_words(threshold, test);
   if (!threshold.passes) return "";
@@ -74,14 +75,15 @@ std::vector<std::string> thresholds_in_words(const triage::ShrinkResult& found,
   return lines;
 }
 
-/// Says whether Maelstrom itself could find the failure. `beyond` is what the failing steps do that Maelstrom
-/// would not.
+/// Says whether Maelstrom, Jepsen's test tool, could find the failure too. `beyond` describes what the
+/// failing steps do that Maelstrom's faults do not, and is empty if there is nothing.
 std::string against_maelstrom(const std::string& beyond) {
   return beyond.empty() ? "Maelstrom's own faults can cause this" : "Maelstrom may not find this: " + beyond;
 }
 
-/// Lets each unexamined failure that the smallest run of `shrunk` also shows start its shrinking from that
-/// run. A failure from another fixed test keeps its own run, since it may be a different bug.
+/// The smallest run of `shrunk` may also show other failures that are not shrunk yet. Replaces their test
+/// cases with that run, so that their shrinking starts small. A failure from another fixed test keeps its own
+/// run, since it may be a different bug.
 void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
   const triage::ShrinkResult& smallest = shrunk.smallest.value();
   for (Counterexample& other : tester.trial.failures) {
@@ -96,8 +98,9 @@ void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
   }
 }
 
-/// Whether a correct program may fail this candidate: the original test only warns, or the candidate has
-/// fewer nodes than the program may need, either from the start or after its deaths and wipes.
+/// Whether a correct program may fail `candidate`, a test case tried while shrinking `failed`. That is so if
+/// `failed` only warns, or if the candidate has fewer nodes than the program may need, either from the start
+/// or after its deaths and wipes.
 bool may_be_too_small(const testgen::TestCase& candidate, const Test& failed,
                       const ProgramUnderTest& program) {
   constexpr NodeId kMinServers = 3;
@@ -107,9 +110,9 @@ bool may_be_too_small(const testgen::TestCase& candidate, const Test& failed,
                                   std::ranges::any_of(candidate.steps, destroys)));
 }
 
-/// Runs a shrinking candidate that showed another failure as a separate test, and records the failures that
-/// are confirmed. If the smallest run shows that failure, and already had a full ending and the longer wait,
-/// its outcome is reused.
+/// While `shrunk` was being shrunk, a smaller test case showed the different failure `other`. Runs that test
+/// case as a separate test, and records the failures that are confirmed. No new run is needed if the smallest
+/// run of `shrunk` shows `other`, and has already waited for a whole extended recovery period.
 void test_other_failure(Tester& tester, const triage::OtherFailure& other, const Counterexample& shrunk) {
   const Test& failed = shrunk.test;
   const bool has_run = shrunk.waited && shows(shrunk, other.signature);
@@ -154,8 +157,8 @@ void test_other_failure(Tester& tester, const triage::OtherFailure& other, const
 
 }  // namespace
 
-/// Each candidate gets a work limit, so that nodes which send without end cannot use up the whole shrinking
-/// budget.
+/// Each test case that shrinking tries gets a work limit, so that nodes which send without end cannot use up
+/// the whole shrinking budget.
 void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexample& failure,
              record::Reproducer& reproducer, TryListener& listener, std::uint64_t work,
              const triage::ShrinkHints& hints) {
@@ -163,7 +166,8 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
   const std::uint64_t kept_for_report = work / 8;
   Test test = failure.test;
   test.test.recovery_period = test.recovery_period();
-  // A Maelstrom failure that outlasted the longer wait needs no latency reads. Any other may occur only with
+  // For a program that speaks Maelstrom's protocol, omit the extra reads that measure latency if the failure
+  // outlasted an extended recovery period. Any other failure keeps those reads, since it may occur only with
   // them.
   if (failure.waited && !program.server()) test.test.is_timed = false;
   test.test.budget = 2 * failure.work + kWorkToWaitAgain;
@@ -195,7 +199,8 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
       reproducer.thresholds.push_back(against_maelstrom(program.profile().beyond(failure.smallest->steps)));
     reproducer.timeline = failure.smallest->timeline;
     reproducer.scenario = failure.smallest->toml;
-    // Take the cause from the smallest run, which has tested it.
+    // The original run only guessed which fault caused the failure. The smallest run has tested that with
+    // control runs, so use its text.
     if (failure.finding.has_untested_attribution) {
       reproducer.text = failure.smallest->failure.text();
       reproducer.kind = failure.smallest->failure.finding.kind.name;

@@ -61,9 +61,9 @@ std::string signature_of_loss(const TestResult& result) {
       }));
 }
 
-/// Whether the run's bugs could all come from the joiner deliberately giving up its join. Only the joiner may
-/// exit. A panic is a common way to give up, and in C++ it aborts. Any other fatal signal, and a hang, is a
-/// real bug.
+/// For a test in which a node tries to join while it reaches nobody: whether all bugs of the run could come
+/// from that node deliberately giving up. Only that node may exit. A panic is a common way to give up, and in
+/// C++ it aborts. Any other fatal signal, and a hang, is a real bug.
 bool may_have_given_up(const Test& test, const TestResult& failed) {
   const scenario::Selector* const joiner = test.test.steps.back().traits().nodes;
   return joiner != nullptr && std::ranges::all_of(failed.bugs, [joiner](const verdict::Failure& bug) {
@@ -137,8 +137,8 @@ void FixedTests::note_detection(const TestResult& result) {
     tester_.detection = std::max(*time - scenario::period_of_members(program_.file) / 2, *time / 2);
 }
 
-/// The last step comes half the detection time after the death. The node has then been silent for a while,
-/// but is not yet reported dead.
+/// Places the last step of each test with `races_detection` half the failure detection time after its first
+/// step, which kills a node. That node has then been silent for a while, but is not yet reported dead.
 void FixedTests::aim(std::span<Test> tests) {
   for (Test& test : tests) {
     if (!test.races_detection || tester_.has_stopped_here()) continue;
@@ -164,8 +164,8 @@ void FixedTests::plan(const std::vector<Test>& tests) {
     if (!tester_.plan.has(name)) recorder_.leave_out(name);
 }
 
-/// Adds the tests named in `--only` that only the standard suite has. Throws `InputError` for an unknown
-/// name.
+/// Adds the tests that `--only` names and that a plain `try` does not run, because they belong only to the
+/// standard suite of `check`. Throws `InputError` for an unknown name.
 void FixedTests::add_chosen(std::vector<Test>& tests, const ProgramUnderTest& seen) const {
   for (const std::string& name : tester_.plan.only)
     if (name != kSearch && !std::ranges::contains(tests, name, &Test::name)) test_named(name, seen, 1);
@@ -252,8 +252,9 @@ void FixedTests::give_up(const Test& fault_free, const metrics::Outcome& outcome
                    outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond))});
 }
 
-/// Warns the user if the remaining tests will take long. The estimate is an upper bound: in virtual time, the
-/// fault-free test of a Maelstrom program took two runs, and an expensive startup does not grow with a test's
+/// Warns the user if the remaining tests will take long, judging by `fault_free`, the wall time of the
+/// fault-free test. The estimate is an upper bound for two reasons. For a Maelstrom program in virtual time,
+/// that test took two runs. And its time includes the cluster's startup, which does not grow with a test's
 /// size.
 void FixedTests::report_time_estimate(Duration fault_free, std::uint64_t fault_free_size,
                                       const std::vector<Test>& tests) {
@@ -312,7 +313,8 @@ void FixedTests::evaluate_refused(const Test& test, const std::exception_ptr& th
     if (alone != kEachPasses) throw;
     std::string_view why = error.what();
     why = why.substr(0, why.find('\n'));
-    // The last clause introduced the lines that were cut off.
+    // A final ':' means that the last clause introduces further lines of the message. Those were just
+    // removed, so remove the clause too.
     if (why.ends_with(':')) why = why.substr(0, why.rfind(';'));
     tester_.note_failure(
         {.test = test,
@@ -365,10 +367,12 @@ record::TestRecord FixedTests::evaluate(Confirmation run) {
   } else {
     tester_.note_bugs(run);
   }
-  // Warnings from two nodes are ignored, since the nodes may still call the absent peers of a fixed list.
+  // A two-node test reports no warnings, since its nodes may still call the absent peers of a hard-coded
+  // list.
   if (!entry.is_pair) tester_.warn(run);
-  // Other runs with the same faults can make up for a run that was cut short, but not for one that may have
-  // shown a bug.
+  // If the test has no verdict, other runs that pass with the same kinds of fault can make up for it. They
+  // cannot if an error in the description, such as a failing jq filter, kept a check from running, since that
+  // may have hidden a bug.
   if (test.end == TestEnd::undecided && last.run_result().description_error.empty())
     test.stands_for = faults_to_survive(entry);
   return test;

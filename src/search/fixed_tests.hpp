@@ -22,11 +22,12 @@ class FixedTests {
   std::optional<std::vector<Test>> begin();
 
   /// Evaluates the run of a test. If the test could not run, rethrows its exception, unless the program has
-  /// already failed or the test has late nodes.
+  /// already failed or some nodes of the test join late.
   void take(const Test& test, runner::Runs run);
 
-  /// Times the last step of each test with `races_detection`, so that it comes before the death is detected.
-  /// First measures the detection time, if no test has done so.
+  /// A test with `races_detection` kills a node, and its last step must come before the peers detect that
+  /// death. Sets the time of that step in each such test. First measures the detection time, if no test has
+  /// done so.
   void aim(std::span<Test> tests);
 
   /// Returns the work of the fixed tests so far.
@@ -56,7 +57,8 @@ class FixedTests {
   SlowMembership slow_membership_{tester_};
   std::uint64_t work_ = 0;
   std::optional<Test> death_;  // The test that measures the failure detection time, until it has run.
-  bool is_slow_ = false;       // Whether the nodes converge only after a longer wait, even without faults.
+  // Whether the nodes need more than the usual recovery period to converge, even without faults.
+  bool is_slow_ = false;
 };
 
 }  // namespace hearsay::search

@@ -70,8 +70,8 @@ std::vector<Test> standard_tests(const ProgramUnderTest& program, std::uint64_t 
   return tests_without(UsedBy::of_try, program, seed);
 }
 
-/// If a lost write is not a failure, writes only make runs wait longer. One run in four then still writes,
-/// since a write may crash a node.
+/// If the description allows lost writes, and membership can be checked instead, writes only make runs wait
+/// longer. Then only one generated run in four has writes, since a write may still crash a node.
 testgen::FaultCatalog catalog_of(const ProgramUnderTest& program, const testgen::FaultFreeTraffic& traffic) {
   const bool needs_writes = program.promises_delivery() || !program.has_members();
   testgen::FaultCatalog catalog = {

@@ -15,11 +15,12 @@ namespace hearsay::search {
 /// Returns the fixed tests of `try`, in the order in which they run. The first has no faults.
 std::vector<Test> fixed_tests(const ProgramUnderTest& program, std::uint64_t seed);
 
-/// Returns the tests of the standard suite, before their times are fitted to the program.
+/// Returns the tests of the standard suite for `check`, before their times are scaled to the program's
+/// measured timers.
 std::vector<Test> standard_tests(const ProgramUnderTest& program, std::uint64_t seed);
 
-/// Returns the catalog of steps that the search may generate. Without `traffic`, no step targets a single
-/// protocol or port.
+/// Returns the catalog of steps that the search may generate. `traffic` has the protocols and ports seen in
+/// the fault-free run. Without it, no step targets a single protocol or port.
 testgen::FaultCatalog catalog_of(const ProgramUnderTest& program,
                                  const testgen::FaultFreeTraffic& traffic = {});
 
@@ -27,8 +28,8 @@ testgen::FaultCatalog catalog_of(const ProgramUnderTest& program,
 Test generated_test(const ProgramUnderTest& program, const testgen::FaultCatalog& catalog,
                     std::uint64_t seed);
 
-/// A test's name, and its description for each kind of program. A description is empty if the test does not
-/// exist for that kind.
+/// A test's name, and one sentence about it for servers and one for programs that speak Maelstrom's protocol.
+/// A sentence is empty if the test does not exist for that kind of program.
 struct ListedTest {
   std::string name;
   std::string for_servers = {};
@@ -39,7 +40,8 @@ struct ListedTest {
 std::vector<ListedTest> listed_tests();
 
 /// Returns the test with this name, or a generated run for `kSearch`. Throws `InputError` if the program has
-/// no such test. If only the standard suite has the test, its times are not yet fitted to the program.
+/// no such test. If only the standard suite has the test, its times are not yet scaled to the program's
+/// timers.
 Test test_named(std::string_view name, ProgramUnderTest program, std::uint64_t seed);
 
 /// Returns the test with this name. Throws `InputError` if there is none.

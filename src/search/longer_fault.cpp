@@ -10,8 +10,8 @@
 namespace hearsay::search {
 namespace {
 
-/// Whether the nodes send less than one message a second: each of them for servers, and all together
-/// otherwise.
+/// Whether the nodes send less than one message a second. For servers that rate is per node, and for other
+/// programs it is the total of all nodes.
 bool sends_rarely(const TestResult& result) {
   const NodeId senders = result.scenario.programs.server ? result.outcome.nodes : 1;
   return result.outcome.messages.sent <
@@ -47,8 +47,9 @@ Duration affordable_wait(const Tester& tester) {
 
 }  // namespace
 
-/// If a busy program has not used the protocol that a fault targets, it probably never will. The test is then
-/// repeated only if a long wait is cheap. Two-node tests are never repeated.
+/// A test with `idle_text` has a fault on one protocol, such as UDP. If a program sends often but has not
+/// used that protocol, it probably never will. The test is then repeated only if a long wait is cheap.
+/// Two-node tests are never repeated.
 bool needs_longer_fault(const Confirmation& run, const Tester& tester) {
   if (run.test.is_pair) return false;
   const bool is_worth_a_run =

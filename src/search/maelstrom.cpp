@@ -70,8 +70,9 @@ std::string latency_in_toml(const MaelstromTest& test) {
   return fmt::format("\"{}ms\"", test.latency);
 }
 
-/// Maelstrom writes as often as it reads. For a grow-only counter it omits the negative half of the
-/// additions, which leaves a third.
+/// Returns the share of operations that are writes. Maelstrom generates as many writes as reads. For a
+/// grow-only counter it discards the half of the writes that would subtract, so a third of the remaining
+/// operations are writes.
 double share_of_writes(const workload::Kind& kind) {
   return kind.deltas && kind.deltas->min >= 0 ? 1. / 3 : 1. / 2;
 }

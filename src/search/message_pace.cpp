@@ -33,7 +33,7 @@ testgen::TestCase& MessagePace::lengthen_faults(testgen::TestCase& test) const {
   return test;
 }
 
-/// Adds one write per node, since all nodes may generate one at the same time.
+/// The count includes one extra write per node, since all nodes may generate a write at the same time.
 void MessagePace::fit(testgen::TestCase& test) const {
   if (period_ == 0 || test.versions == 0) return;
   const Duration span = test.writes_end();

@@ -15,8 +15,9 @@ namespace {
 enum class Milder : std::uint8_t { partition, kill };
 
 /// Returns a milder step that makes the same nodes unavailable for the same time, or `step` itself if there
-/// is none. A partition cannot replace a permanent death. It replaces a pause only if the symptom is a split
-/// of the membership, since it loses the writes that a pause merely delays.
+/// is none. A partition cannot replace a permanent death. It replaces a pause only if `is_split`, which says
+/// that the failure is running nodes reporting each other dead. For other failures a partition is not milder,
+/// since it loses the writes that a pause merely delays.
 testgen::TestStep milder_step(const testgen::TestStep& step, Milder milder, bool is_split) {
   const scenario::Table table = step.table();
   if (table.find("nodes") == nullptr) return step;

@@ -18,8 +18,9 @@ const testgen::TestCase* needed_steps(const Counterexample& failure) {
   return failure.test.is_fixed() || failure.test.name == kShrinking ? &failure.test.test : nullptr;
 }
 
-/// Adds the kinds of fault in `needed` to a signature that names only a symptom, and excludes the failure's
-/// combination of kinds from later runs. Returns the failure's reproducer.
+/// If the failure's signature names only a symptom, such as a lost write, appends the kinds of fault in
+/// `needed`, the steps that the failure needs. Without `--keep-going`, it also makes later runs avoid that
+/// combination of kinds. Returns the failure's saved example run.
 record::Reproducer& note_kinds(Tester& tester, Counterexample& failure, const testgen::TestCase* needed) {
   const checks::FaultKinds kinds = checks::kinds_in((needed != nullptr  ? *needed
                                                      : failure.smallest ? failure.smallest->test

@@ -7,14 +7,15 @@
 
 namespace hearsay::search {
 
-/// Sets `Counterexample::mildest` for this failure and the earlier ones, if there is an earlier symptom to
-/// compare it with.
+/// Finds the weakest kinds of fault that still cause this failure, and likewise for the earlier failures that
+/// may be the same bug. Stores them in `Counterexample::mildest`. Does nothing if there is no such earlier
+/// failure.
 void find_mildest_kinds(Tester& tester, Counterexample& failure);
 
 /// If `failure` is a further symptom of an earlier failure, records that, and returns true.
 bool join_earlier_failure(Tester& tester, Counterexample& failure);
 
-/// Records a failure as a separate bug, and returns its reproducer.
+/// Records a failure as a separate bug, and returns its saved example run.
 record::Reproducer& name_failure(Tester& tester, Counterexample& failure);
 
 }  // namespace hearsay::search

@@ -15,8 +15,9 @@ checks::FaultKinds kinds_of_step(const Counterexample& failure) {
 /// Whether shrinking stopped early. The run may then still have the steps of several bugs.
 bool may_shrink(const Counterexample& failure) { return failure.smallest && failure.smallest->may_shrink; }
 
-/// Whether two findings describe the same split from opposite sides. In a split, the first side has the node
-/// that is reported dead or unknown, and the second has the nodes that report it so.
+/// Whether two findings describe the same split (running nodes do not see each other as alive) from opposite
+/// sides. In such a finding, `scope.sides.front()` has the node that is reported dead or unknown, and
+/// `scope.sides.back()` has the nodes that report it so.
 bool are_two_sides(const metrics::Finding& one, const metrics::Finding& other) {
   const auto misses = [](const metrics::Finding& by, const metrics::Finding& of) {
     return std::ranges::contains(of.scope.sides.back(), by.scope.sides.front().front());

@@ -14,9 +14,10 @@ bool is_split(const metrics::Finding& finding);
 /// the fault that caused them.
 bool looks_alike(const metrics::Finding& one, const metrics::Finding& other);
 
-/// Whether `other` is a further symptom of `shrunk`: the other side of the same split, a symptom that shrinks
-/// to the same run, or the same symptom with the same mildest faults. If `other` is not shrunk yet, the
-/// smallest run of `shrunk` must show it, and no candidate may have shown it alone.
+/// Whether `other` is a further symptom of the bug behind `shrunk`, a failure that is already shrunk. That is
+/// so if it is the other side of the same split, if it shrinks to the same run, or if it has the same symptom
+/// and the weakest faults that cause both are the same. If `other` is not shrunk yet, the smallest run of
+/// `shrunk` must show it, and no run during that shrinking may have shown it without `shrunk`.
 bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk);
 
 /// Whether the smallest run of `shrunk` shows this signature.

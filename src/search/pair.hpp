@@ -13,7 +13,8 @@ namespace hearsay::search {
 /// Runs this test on two nodes, without its faults. Returns why that does not pass, or nothing if it does.
 std::optional<std::string> why_no_pair(Test test, const Tester& tester);
 
-/// The same check after a two-node test has failed. The fault-free run lasts until the time of that failure.
+/// Like the function above, but called after a two-node test has failed. The fault-free run lasts until the
+/// time of that failure.
 std::optional<std::string> why_no_pair(const Confirmation& failed, const Tester& tester);
 
 }  // namespace hearsay::search

@@ -24,7 +24,8 @@ class Recorder {
     return !bugs_.empty() && bugs_.begin()->of == record::CoverageItem::Category::failure;
   }
 
-  /// Returns the reproducer of a bug, or null if there is none.
+  /// Returns the reproducer of a bug (the saved run that shows it, with its description), or null if there is
+  /// none.
   record::Reproducer* reproducer_of(const record::CoverageItem& bug);
 
   /// Records the tests that should run, in their order.
@@ -46,22 +47,23 @@ class Recorder {
   void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
   void set_pairs(std::uint64_t pairs) { record_.pairs = pairs; }
 
-  /// Returns the facts of the current run.
+  /// Returns what the current run adds to the record, such as its bugs and coverage counts, for callers to
+  /// fill in.
   record::RunCounts& facts() { return counts_; }
 
   /// Records that the current run shows a signature.
   void see(const record::CoverageItem& bug, const std::string& text, bool is_headline,
            const std::string& brief = "");
 
-  /// Sets the reproducer of a signature. If it replaces one, it keeps the output directory and the command to
-  /// repeat it.
+  /// Sets the reproducer of a signature. If it replaces an earlier one, the new one takes over that one's
+  /// output directory and its command for repeating the run.
   void explain(const record::CoverageItem& bug, const Test& entry, record::Reproducer reproducer);
 
   /// Changes the signature of a failure that is already recorded.
   void rename(const std::string& from, const std::string& to);
 
-  // `end_test` and `end_generated_run` commit the current run. After an interruption they discard it, unless
-  // it has shown a new failure.
+  // `end_test` and `end_generated_run` add the current run to the record. After an interruption they discard
+  // it, unless it has shown a new failure.
   void end_test(const std::string& name, record::TestRecord test);
   void end_generated_run(std::uint64_t rounds, std::uint64_t work);
 

@@ -87,8 +87,9 @@ void mix_releases(Test& entry, const ProgramUnderTest& program) {
 std::string how_each_does_alone(runner::Runner& runner, const ProgramUnderTest& program, const Test& failed) {
   const auto does = [&](const std::string& command) -> std::string {
     Test alone = failed;
-    // The old release runs as a group of all nodes. Replacing the command in `[nodes]` would make the values
-    // that only that command uses invalid.
+    // To test the old release alone, put all nodes in a `[[nodes.group]]` with the old command. Replacing the
+    // command in `[nodes]` instead would be an error if the description has values that only the new command
+    // uses.
     alone.test.erase("nodes", "group");
     if (command != program.command) begin_old(alone.test, alone.test.nodes, program);
     for (testgen::TestStep& step : alone.test.steps)

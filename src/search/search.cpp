@@ -96,8 +96,9 @@ std::vector<Turn> Search::draw(std::size_t max) {
   return turns;
 }
 
-/// The first runs end early even with a new warning, and look only for failures: a new warning costs the
-/// whole recovery period, and often a second run.
+/// The first `kFirstRuns` generated runs look only for failures, so they end as soon as the cluster has
+/// converged, even if they have a new warning. Later runs continue in that case, which costs the whole
+/// recovery period, and often a second run.
 std::optional<scenario::RunEnding> Turn::ending() const {
   constexpr std::uint64_t kFirstRuns = 16;
   if (!round) return {};
@@ -105,9 +106,9 @@ std::optional<scenario::RunEnding> Turn::ending() const {
   return round >= kFirstRuns ? scenario::RunEnding::brief_unless_new_finding : scenario::RunEnding::brief;
 }
 
-/// Returns the generated test with this index, with its work limit. A program that works a lot even without
-/// faults gets a higher limit. But at first an ordinary run, even with a traffic storm, may cost no more than
-/// the whole default search.
+/// Returns the generated test with this index, with its work limit. A program that does much work even
+/// without faults gets a higher limit. Early in the search, the limit of an ordinary run is capped at about
+/// the budget of the whole default search, so that one run with runaway traffic cannot cost more.
 Test Search::build_test(std::uint64_t round) const {
   Test test = generated_test(tester_.program, catalog_,
                              testgen::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
@@ -213,8 +214,8 @@ bool Search::can_start(const Test& refused) {
   return starts_[cluster] = starts;
 }
 
-/// Records a generated run. One with only known failures has passed, provided that enough nodes were left to
-/// evaluate. One with neither a verdict nor a bug adds no coverage.
+/// Records a generated run. A run with only known failures has passed, provided that enough nodes were left
+/// to evaluate. A run with neither a verdict nor a bug does not count as having tested anything.
 void Search::note(const Confirmation& run) {
   const Test& test = run.test;
   const TestResult& result = run.result;

@@ -30,9 +30,10 @@ class Search {
   /// Builds the fault catalog from what the fixed tests have measured so far.
   explicit Search(Tester& tester);
 
-  /// Raises the budget once all fixed tests are done. Until then it is `TestProfile::work`. From now on it is
-  /// what the fixed tests have left of `TestProfile::work_with_rows`, if that is more, or what `--for` and
-  /// `--runs` ask for.
+  /// Raises the search's work budget once all fixed tests are done. Until then the budget is
+  /// `TestProfile::work`. With `--for` or `--runs`, only that option limits the search from now on. Otherwise
+  /// the budget becomes what the fixed tests have left of `TestProfile::work_with_fixed_tests`, if that is
+  /// more.
   void use_full_budget(std::uint64_t work_of_fixed_tests);
 
   bool should_continue();

@@ -36,10 +36,12 @@ std::vector<Duration> deliveries_in(const TestResult& result, Tick from) {
   return times;
 }
 
-/// A time that may stay slow after a fault has healed.
+/// A measured time, such as that of failure detection or of a write's delivery, which may stay too long after
+/// a fault has healed.
 struct Speed {
   std::string_view name;
-  std::string_view metric;  // The metric for the bound in the saved scenario.
+  // The metric on which the warning's saved scenario gets an expectation, so that it fails.
+  std::string_view metric;
   std::string_view words;
   Duration slack;  // An absolute allowance, since short times vary by large factors.
   std::vector<Duration> (*times_in)(const TestResult& result, Tick from);
@@ -127,9 +129,10 @@ void SlowMembership::compare_with_dead_machine(const Confirmation& frozen) {
                            rounded_duration(unnoticed), rounded_duration(*detection_)));
 }
 
-/// Tests whether rejoining takes longer after a longer uptime. A heartbeat counter that restarts at zero
-/// needs the old uptime to catch up. The longer run is made if the rejoin was slow, or if failure detection
-/// is too slow to reveal that.
+/// Tests whether a restarted node takes longer to rejoin the longer it was up before. That happens if its
+/// heartbeat counter restarts at zero, and needs the old uptime to catch up. A second run with 20 times the
+/// uptime is made if the rejoin in `restart` was slow, or if failure detection is too slow for `restart` to
+/// reveal the problem.
 void SlowMembership::try_longer_uptime(Confirmation& restart) {
   const Duration uptime = restart.test.test.steps.front().at();
   const Duration first = restart.result.longest(checks::kMerge).value_or(0);
@@ -138,7 +141,8 @@ void SlowMembership::try_longer_uptime(Confirmation& restart) {
   Test test = restart.test;
   test.about = "The last node is killed after ten minutes, and restarts.";
   test.test.steps.front().set_at(longer);
-  // The metric `merge` covers only outages that the peers notice, so make this one outlast the detection.
+  // The metric `merge`, the time to rejoin, is measured only for outages that the peers notice. So make this
+  // outage last longer than the failure detection time.
   if (detection_ >= uptime / 2)
     test.test.steps.front().set_length(2 * detection_.value_or(0) / kSecond * kSecond);
   test.test.length = test.test.steps_end();
@@ -161,12 +165,14 @@ void SlowMembership::try_longer_uptime(Confirmation& restart) {
                              rounded_duration(longer)));
 }
 
-/// Warns if detection or delivery stays slow after a fault has healed.
+/// Warns if failure detection or write delivery stays slow after a fault has healed. In the test `healed`, a
+/// node is cut off and paused, and later dies.
 ///
-/// Times are first compared with the test `dead machine`. That only raises a suspicion, and spares most
-/// programs further runs. A correct node may back off for a while, so a second run gives it ten minutes. That
-/// run is compared with two control runs without the healed faults. Their deaths are half of the slow time
-/// apart, so if a periodic timer explains that time, one of them is at least half as slow.
+/// Its times are first compared with those of the test `dead machine`. That only raises a suspicion, and
+/// spares most programs further runs. A correct node may back off for a while, so a second run puts ten
+/// minutes between the faults and the death. That run is compared with two control runs that have only the
+/// death. The second control run delays the death by half of the suspiciously long time. So if a periodic
+/// timer explains that time, one control run is at least half as slow.
 void SlowMembership::check_for_damage(Confirmation& healed) {
   constexpr Duration kTimeToStabilize = 10 * kMinute;
   const std::vector<testgen::TestStep>& steps = healed.test.test.steps;

@@ -15,7 +15,8 @@ class SlowMembership {
  public:
   explicit SlowMembership(Tester& tester) : tester_(tester) {}
 
-  /// Finds the reference test, `dead machine`. `tests` must include those that `--only` excludes.
+  /// Finds the test `dead machine`, whose times serve as the reference for the others. `tests` must include
+  /// those that `--only` excludes.
   void plan(const std::vector<Test>& tests);
 
   /// Inspects a fixed test that has passed, and makes a second run if its times are suspicious. If that run
@@ -31,9 +32,11 @@ class SlowMembership {
   std::optional<Confirmation> run_test(Test test);
 
   Tester& tester_;
-  std::optional<Test> dead_machine_;            // The reference test, until it has run.
-  std::optional<Duration> detection_;           // The time to detect a dead machine.
-  std::map<std::string_view, Duration> usual_;  // The p90 times in the reference test, by `Speed::name`.
+  std::optional<Test> dead_machine_;   // The reference test, until it has run.
+  std::optional<Duration> detection_;  // The time to detect a dead machine.
+  // The p90 of the detection time and of the delivery time in the reference test, keyed by `Speed::name`
+  // (slow_membership.cpp).
+  std::map<std::string_view, Duration> usual_;
 };
 
 }  // namespace hearsay::search

@@ -48,9 +48,10 @@ void spread_writes(testgen::TestCase& test) {
                              std::min(end, kMillisecond));
 }
 
-/// Lets each run draw the start and the length of each fault, since fixed times would lock to the phase of
-/// the program's timers. A network fault may begin earlier and a node fault later, so a partition that
-/// surrounds a restart still does. No fault becomes shorter than `min`.
+/// Turns the start and the length of each fault into a range, from which each run picks at random. With
+/// constant times, a fault would always meet the program's timers in the same phase. A network fault may
+/// begin earlier and a node fault later, so a partition that surrounds a restart still does. No fault becomes
+/// shorter than `min`.
 void draw_phases(Test& entry, Duration min) {
   constexpr Duration kUnit = 10 * kMillisecond;
   testgen::TestCase& test = entry.test;
@@ -86,7 +87,8 @@ class SuiteFitter {
         plan_(listener, kParts),
         confirmer_(runner, program, listener, false) {}
 
-  /// Fits the tests named in `only`, or all tests if it is empty.
+  /// Scales the times of the tests named in `only`, or of all tests if it is empty, to the program's measured
+  /// timers.
   StandardSuite fit(std::uint64_t seed, const std::vector<std::string>& only, const TakeFitted& take) && {
     std::vector<Test> entries = standard_tests(program_, seed);
     for (const std::string& name : only) test_among(entries, name);
@@ -119,8 +121,8 @@ class SuiteFitter {
     std::vector<std::uint64_t> sizes;
     std::ranges::transform(entries, std::back_inserter(sizes), &Test::size);
     for (Test& entry : entries) {
-      // A large scenario gets half the first runs. A few of them would otherwise take a quarter of each
-      // passing check.
+      // A large scenario gets half the usual `run.first_runs`, the number of runs that `check` plans for it.
+      // A few large scenarios would otherwise take a quarter of the time of each passing `check`.
       const bool is_large = program_.server() && entry.size() > 2 * upper_median(sizes);
       if (program_.server()) fit_to_server(entry);
       pace.lengthen_faults(entry.test);
@@ -187,8 +189,9 @@ class SuiteFitter {
     if (!times.empty()) suite_.detection = upper_median(times);
   }
 
-  /// Scales a test's times to the server's failure detection time. A fast detector shortens only the faults
-  /// that it must not notice, since the server's other timers may still be slow.
+  /// Scales a test's times to the server's failure detection time. Slow detection lengthens them. Fast
+  /// detection shortens them only in tests whose faults must end before they are detected, since the server's
+  /// other timers may still be slow.
   void fit_to_server(Test& entry) const {
     const Duration detection = suite_.detection.value_or(kUsualDetection);
     const double factor = static_cast<double>(detection) / kUsualDetection;

@@ -1,10 +1,11 @@
 #pragma once
 
-// The standard suite for `check`: tests of `try`, with times that are fitted to one program.
+// The standard suite for `check`: tests of `try`, with times that are fitted (scaled) to the measured timers
+// of one program.
 //
-// Each test depends on one mechanism of the program, which its description usually names. Of the others,
-// `dead machine` needs failure detection, and `partition` needs reconnection. `missed death`, `late join` and
-// `old values` need full state exchanges. `seed crash` needs saved state.
+// Each test depends on one mechanism of the program, which its `Test::about` text usually names. Where it
+// does not: `dead machine` needs failure detection, and `partition` needs reconnection. `missed death`, `late
+// join` and `old values` need full state exchanges. `seed crash` needs saved state.
 
 #include <functional>
 #include <optional>
@@ -24,7 +25,8 @@ struct StandardTest {
 
 struct StandardSuite {
   std::optional<Duration> detection = {};  ///< The time that the nodes need to detect a dead machine.
-  std::optional<Duration> oldest = {};     ///< The maximum age (uptime) of the cluster at which a run begins.
+  /// Each run lets the cluster idle for a random time up to this before the test begins.
+  std::optional<Duration> oldest = {};
   std::vector<StandardTest> tests = {};
 };
 

@@ -17,7 +17,7 @@ struct SuiteCost {
   };
 
   Runs check = {};  ///< The runs of the newer build, if nothing looks worse.
-  Runs older = {};  ///< The first runs of the older build.
+  Runs older = {};  ///< The runs that `check` plans for the older build (`run.first_runs` for each scenario).
   /// The poll interval of each request, by its key, if polling is most of the work. Otherwise empty.
   std::map<std::string, Duration> costly_polls = {};
 };
@@ -26,7 +26,8 @@ class SuiteCostMeter {
  public:
   explicit SuiteCostMeter(runner::Runner& runner) : runner_(runner) {}
 
-  /// Runs a scenario once, and records its cost. The first scenario is also run with less polling.
+  /// Runs a scenario once, and records its cost. The first scenario is also run with longer poll intervals,
+  /// to see how much of the cost comes from polling.
   void measure(scenario::Scenario scenario);
 
   std::size_t measured() const { return samples_.size(); }

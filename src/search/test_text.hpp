@@ -10,14 +10,15 @@
 
 namespace hearsay::search {
 
-/// Whether a map has wrong values at the end, even if they are tolerated because of a fault.
+/// Whether some keys of a key-value workload have wrong values at the end, even if that is tolerated because
+/// of a fault.
 bool has_wrong_keys(const metrics::ProgramResult& run_result);
 
 /// Whether a fault silenced some node, but no other node ever reported it dead.
 bool goes_unnoticed(const Test& test, const TestResult& result);
 
-/// Returns sentences to append, on how many writes the nodes acknowledged and why not all. Empty if they
-/// acknowledged all.
+/// Returns text to append to a result, which says how many writes the nodes acknowledged and why they did not
+/// acknowledge the rest. Empty if they acknowledged all.
 std::string refusals_in(const TestResult& result);
 
 /// Describes whether the writes reached all nodes, and how fast.

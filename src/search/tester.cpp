@@ -84,7 +84,7 @@ void Tester::warn(const std::string& signature, const Confirmation& run, const s
   recorder.see(warning, text, is_headline, brief);
 }
 
-/// Skips lost writes in a fixed test, whose result line reports them already.
+/// Lost writes in a fixed test get no warning here, because the test's result line already reports them.
 void Tester::warn(const Confirmation& run) {
   for (const verdict::Failure& failure : run.result.failures)
     if (failure.warns() && (!failure.is_loss || !run.test.is_fixed()))
@@ -101,7 +101,9 @@ void Tester::note_rare_lines(const Test& test, const TestResult& result) {
       lines.push_back(phrase);
 }
 
-/// Shrinking uses the original, short recovery period, unless the program has shown that it recovers slowly.
+/// Builds the record of a failing run from which shrinking starts. If the run was given a longer recovery
+/// period, shrinking goes back to the original, short one, unless the program has shown that it recovers
+/// slowly.
 Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Confirmation& run) const {
   const Test& test = run.test;
   Counterexample failure = {.test = test,
@@ -123,7 +125,8 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
 
   if (std::ranges::contains(demands_of(program, !test.test.steps.empty()), bug.spec))
     failure.test.test.expectations.push_back(bug.expectation);
-  // Do not shrink an expensive flood, since each smaller run that reproduces it would cost as much.
+  // A flood of messages is not shrunk if its run was expensive, since each smaller run that reproduces it
+  // would cost as much.
   failure.can_shrink = !checks::is_flood(bug.finding) || failure.work * kMinCandidates <= kShrinkBudget;
   if (failure.can_shrink) failure.test.test.budget.reset();
   return failure;
@@ -161,7 +164,8 @@ void Tester::note_failure(Counterexample failure, record::Reproducer reproducer,
     *earlier = std::move(failure);
 }
 
-/// With two releases, the text of the first failure also says how each release does alone.
+/// If `--from` names an old release, the text of the first failure also says whether the old and the new
+/// release each pass the test alone.
 bool Tester::note_bugs(const Confirmation& run) {
   const Test& test = run.test;
   std::vector<verdict::Failure> bugs = run.result.bugs;

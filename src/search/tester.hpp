@@ -24,17 +24,24 @@ struct Tester {
   const ProgramUnderTest& program = plan.program;
 
   Confirmer confirmer{runner, program, listener, plan.keeps_going};
-  std::uint64_t fault_free_work = 0;       ///< The work of the fault-free run.
-  std::uint64_t work_of_second = 0;        ///< The work per virtual second in the fault-free run.
-  testgen::FaultFreeTraffic traffic = {};  ///< The traffic of the fault-free run.
-  MessagePace pace = {};                   ///< The pace of the program's own writes in the fault-free run.
-  /// The phrases that the nodes logged in the fault-free run.
+  /// The cost of the fault-free test's run, in units of work (`metrics::ProgramResult::work`). The work
+  /// limits of later runs are scaled from it.
+  std::uint64_t fault_free_work = 0;
+  std::uint64_t work_of_second = 0;  ///< `fault_free_work` divided by the virtual seconds of that run.
+  /// What the fault-free run has shown about the network, such as the ports that the nodes use.
+  testgen::FaultFreeTraffic traffic = {};
+  /// For a program that generates writes itself, without clients: how often it did so in the fault-free run.
+  /// Tests are adapted to that rate.
+  MessagePace pace = {};
+  /// The phrases (the longest sequence of plain words in each log line) that the nodes logged in the
+  /// fault-free run.
   std::set<std::string> fault_free_phrases = {};
   testgen::RareLines rare_lines = {};
   std::optional<Duration> detection = {};  ///< The measured time that the nodes need to detect a killed node.
   std::uint64_t work_of_shrinking = 0;
   std::uint64_t runs_noted = 0;
-  /// The kinds of fault that each failure needs. No later run has all kinds of any one entry.
+  /// For each failure so far, the set of fault kinds that it needs. A later test is skipped if it has every
+  /// kind in one of these sets, since it would probably find the same bug again.
   std::vector<checks::FaultKinds> left_out = {};
   /// Whether further runs are pointless: they would fail in the same way, or take too long given that a
   /// failure is known.
@@ -58,24 +65,28 @@ struct Tester {
   /// fault-free rate of work, which only a traffic storm exceeds.
   std::uint64_t budget_by_time(const Test& test) const;
 
-  /// Records a warning of the current run. The output shows it only at its first occurrence, unless
-  /// `is_headline` is set.
+  /// Records a warning of the current run. If `is_headline` is set, the test's result always shows the
+  /// warning. Otherwise only the first run with this signature shows it.
   void warn(const std::string& signature, const Confirmation& run, const std::string& text,
             bool is_headline = false, const std::string& brief = "");
 
   /// Records all warnings of a run.
   void warn(const Confirmation& run);
 
-  /// Records the log phrases that an early test with one fault has produced, and the fault-free run has not.
+  /// Adds to `rare_lines` the log phrases of this run that the fault-free run did not have. The search uses
+  /// them to trigger faults. Only tests with `is_early` and a single step contribute.
   void note_rare_lines(const Test& test, const TestResult& result);
 
-  /// Records the bugs of a run. A fixed test reports at least one, even if all were seen before. A bug from
-  /// which the cluster may still recover counts only if it is known, was seen before, or has outlasted the
-  /// longer wait. Returns whether a bug that counts is new.
+  /// Passes each bug of `run` to `note_failure`, and returns whether any of them is a new failure (one that
+  /// no `[[known]]` entry accepts).
+  ///
+  /// A bug that might clear up with more time is skipped unless a `[[known]]` entry accepts it, an earlier
+  /// run has shown it, or `Confirmer` has concluded that the run fails. The result of a fixed test names at
+  /// least one of its bugs, even if earlier runs have shown them all.
   bool note_bugs(const Confirmation& run);
 
-  /// Records a failure of the current run. The first run with a signature becomes its reproducer, and a fixed
-  /// test can replace a generated run.
+  /// Records a failure of the current run. The first run with a signature is saved as the example that
+  /// reproduces it. If that was a generated run, a later fixed test with the same signature can replace it.
   void note_failure(Counterexample failure, record::Reproducer reproducer, bool is_headline,
                     const std::string& brief = "");
 

@@ -38,7 +38,9 @@ struct TryPlan {
   /// If not empty, the signature of a warning to find. The command then does not stop at failures, and ends
   /// as soon as that warning occurs.
   std::string warning = {};
-  std::string conditions = {};         ///< See `record::SearchRecord::conditions`.
+  /// A checksum of the description, the command and the options that determine which failures a run can show.
+  /// It is stored in `record::SearchRecord::conditions`.
+  std::string conditions = {};
   std::vector<std::string> only = {};  ///< If not empty, only the tests with these names run.
 
   bool has(std::string_view test) const { return only.empty() || std::ranges::contains(only, test); }
@@ -46,14 +48,16 @@ struct TryPlan {
 
 /// The first run with a signature, and the state of shrinking it. Its saved form is a `record::Reproducer`.
 struct Counterexample {
-  /// The test as it ran. Its work limit is removed, unless it has a flood that is too expensive to shrink.
+  /// The test as it ran. Its work limit is removed, unless the failure is a flood of messages that is too
+  /// expensive to shrink.
   Test test;
-  /// The signature. Once examined, a symptom's signature also names its kinds of fault.
+  /// The signature. If it names only a symptom, the kinds of fault that the failure needs are appended after
+  /// shrinking.
   record::CoverageItem bug = {};
   bool names_a_symptom = false;  ///< Whether the signature names only a symptom, which other bugs may share.
   std::optional<Duration> waited = {};  ///< The longest recovery period that the failure has outlasted.
   std::uint64_t work = 0;               ///< The work of the failing run.
-  /// The outcome of the failing run, until the failure is examined.
+  /// The outcome of the failing run. It is released once the failure has been shrunk.
   std::shared_ptr<const metrics::Outcome> outcome = {};
   std::string original = {};  ///< The scenario of the failing run, as TOML.
   bool can_shrink = true;
@@ -65,7 +69,8 @@ struct Counterexample {
   std::uint64_t work_left = 0;  ///< The part of the shrinking budget that remains for the report.
   metrics::Finding finding = {};
   std::uint64_t run = 0;  ///< An id that the failures of one run share.
-  /// The mildest kinds of fault that show it. See mildest_faults.hpp.
+  /// The weakest kinds of fault that still cause the failure, which help to tell whether two failures are one
+  /// bug. See mildest_faults.hpp.
   std::optional<checks::FaultKinds> mildest = {};
   bool is_joined = false;  ///< Whether it is a further symptom of an earlier failure.
 
@@ -88,7 +93,8 @@ class TryListener : public runner::Listener {
   /// appeared, or the search is over.
   virtual void recorded(bool /*has_news*/) {}
 
-  /// Runs the smallest scenario of a failure. An override may record that run. `examined` is called next.
+  /// Makes the final run of a failure's shrunk scenario. An override may record that run. `examined` is
+  /// called next.
   virtual metrics::Outcome run_smallest(const scenario::Scenario& scenario, engine::Observer& observer) {
     return runner::run_in_its_world(scenario, observer);
   }
@@ -97,7 +103,8 @@ class TryListener : public runner::Listener {
   /// smallest scenario so far can still run.
   virtual std::shared_ptr<void> undisturbed() { return nullptr; }
 
-  /// A new failure has been shrunk, and has its thresholds and its smallest run, if any were found.
+  /// A new failure has been shrunk. It now has its smallest run and its thresholds (how severe the faults
+  /// must be), if any were found.
   virtual void examined(const Counterexample& /*failure*/, record::Reproducer& /*example*/) {}
 
   /// The kinds of fault were added to this reproducer's signature.
@@ -138,12 +145,12 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
 // The work budget for shrinking and explaining one failure.
 inline constexpr std::uint64_t kShrinkBudget = 400'000;
 
-/// The minimum number of candidates that shrinking tries, whatever they cost. Saving a large unshrunk run
-/// would cost even more.
+/// The minimum number of smaller test cases that shrinking tries, whatever they cost. Saving a large unshrunk
+/// run would cost even more.
 inline constexpr std::uint32_t kMinCandidates = 40;
 
-/// Finds a failure's thresholds and its smallest run, and adds them to `reproducer`. If the budget `work` is
-/// 0, it only produces the timeline of the unshrunk run.
+/// Shrinks a failure, and adds its smallest run and its thresholds (how severe the faults must be) to
+/// `reproducer`. If the budget `work` is 0, it only produces the timeline of the unshrunk run.
 void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexample& failure,
              record::Reproducer& reproducer, TryListener& listener, std::uint64_t work,
              const triage::ShrinkHints& hints = {});

@@ -47,8 +47,8 @@ class Turns final : private runner::RunWatcher {
 
  private:
   /// Returns how many generated runs precede each fixed test: the more expensive a run, the fewer. With
-  /// `--keep-going` there are none. All runs are made anyway then, and the simple tests should not wait while
-  /// a generated failure is confirmed.
+  /// `--keep-going` there are none. A failure then skips no run, so finding it early saves nothing, and the
+  /// fixed tests should not wait while the failure of a generated run is confirmed.
   std::size_t runs_before_fixed_test() const {
     constexpr std::uint64_t kMax = 5;
     if (tester_.plan.keeps_going) return 0;
@@ -73,8 +73,9 @@ class Turns final : private runner::RunWatcher {
     while (search_ && search_->should_continue()) run_all(search_->draw(kAtATime));
   }
 
-  /// Whether to shrink a failure now. That cannot wait if its smallest run decides its signature, or which
-  /// later runs are skipped. Any other failure waits while shrinking has used more work than the tests.
+  /// Whether to shrink a failure now, before further runs. That is necessary if the result decides the
+  /// failure's signature, or which later runs are skipped. Any other failure is put off for as long as
+  /// shrinking has used more work than the tests.
   bool is_time_to_shrink() {
     const auto is_missing_kinds = [](const Counterexample& each) {
       return each.is_new() && each.names_a_symptom && !each.is_examined;
@@ -95,10 +96,10 @@ class Turns final : private runner::RunWatcher {
     }
   }
 
-  /// Runs `turns_` in parallel, and evaluates and reports each as soon as it and all earlier ones have ended.
-  /// Stops early to shrink a failure, or if a result changes the limits of the next run. The caller then
-  /// restarts the remaining runs, so results do not depend on the number of workers. Returns how many turns
-  /// were evaluated.
+  /// Runs the queued tests (`turns_`) in parallel, and evaluates and reports each as soon as it and all
+  /// earlier ones have ended. Stops early to shrink a failure, or if a result changes the limits of the next
+  /// run. The caller then restarts the remaining runs, so results do not depend on the number of workers.
+  /// Returns how many tests were evaluated.
   std::size_t run_until_a_pause() {
     has_failed_ = tester_.must_stop();
     std::vector<scenario::Scenario> scenarios;
@@ -189,7 +190,7 @@ class Turns final : private runner::RunWatcher {
   runner::Stopwatch since_announced_;
   std::uint64_t size_of_fixed_tests_ = 0;
   std::uint64_t size_done_ = 0;
-  std::uint64_t work_ = 0;                // The work of the turns so far.
+  std::uint64_t work_ = 0;                // The work of all fixed tests and generated runs so far.
   std::vector<Turn> turns_;               // The current batch.
   std::atomic<bool> has_failed_ = false;  // Whether a failure has ended the search. Read from worker threads.
 };

@@ -2,7 +2,8 @@
 
 // The schedule of `hearsay try`:
 //
-// 1. The fault-free test and the early fixed tests, since the search learns from them.
+// 1. The fault-free test and the fixed tests with `is_early`, since generated runs use the timings and log
+//    lines that these reveal.
 // 2. The other cheap fixed tests, interleaved with generated runs.
 // 3. Generated runs, up to the search's minimum budget.
 // 4. The expensive fixed tests.

@@ -13,7 +13,8 @@
 namespace hearsay::search {
 namespace {
 
-/// Builds the steps of one test. Each public pattern takes an action's name, and the name of the next action.
+/// Builds the steps of one test. Each public method with two names appends one arrangement of operator
+/// actions. `name` is the action to test, and `next` is the action that the test takes after it.
 class ActionSteps {
  public:
   ActionSteps(const ProgramUnderTest& program, NodeId nodes)
@@ -52,8 +53,8 @@ class ActionSteps {
     }
   }
 
-  /// Runs each of the two actions while the other is in flight. Then another node does the same, and
-  /// encounters the state that the first has left.
+  /// On one node, starts `name`, then `next`, then `name` again, without waiting for any to finish. Then
+  /// another node does the same, and encounters the state that the first has left.
   void concurrent(const std::string& name, const std::string& next) {
     for (std::size_t index = 0; index < 2; ++index) {
       wait_for_fault_free(name);
@@ -111,8 +112,9 @@ class ActionSteps {
     at_ += kSecond / 4;
   }
 
-  /// Waits for the fault-free time (the key `calm`) that the action needs. If it sets that key, even the
-  /// first action follows the end of a round, since a new cluster may take longer than that to converge.
+  /// Advances the time by the fault-free period that the action needs before it runs (its key `calm`). If the
+  /// action sets that key, even the test's first action waits until the cluster is correct, since a new
+  /// cluster may take longer than that period to converge.
   void wait_for_fault_free(const std::string& name) {
     if (steps.empty() && ask(name).fault_free_time)
       add("settle", "settle", "");

@@ -1,6 +1,7 @@
-// Tests that each depend on one mechanism of gossip, since no other mechanism can compensate for it there. A
-// server without that mechanism may still be correct. So a plain `try` runs only `power blip` and `return and
-// death`, which need no more than any restart or death does.
+// Tests that each depend on one mechanism of gossip, such as indirect probes, because their faults leave no
+// other mechanism that could compensate. A server without that mechanism may still be correct. So a plain
+// `try` runs only the tests `power blip` and `return and death`, which any server that survives restarts and
+// deaths should pass.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -44,7 +45,8 @@ class MechanismTests {
     add("dead links", "The last node reaches only the first one. Probes and writes must go through that one.",
         3, {dead_links(6 * kDetect)});
     // In a full mesh, other paths hide a timeout that is too tight, so this test leaves only one link. It is
-    // separate from `dead links`, since its false deaths would hide those of that test.
+    // separate from the test `dead links`, because the live nodes that are reported dead here would hide such
+    // reports there.
     add("lossy link",
         "The last node reaches only the first one, over a link that loses packets. It must not count as dead "
         "more often.",
@@ -164,7 +166,7 @@ class MechanismTests {
 
   testgen::TestStep pauses(std::uint64_t count) const {
     testgen::TestStep step = testgen::step_of("pauses", "pause", of_last_, kSecond, 2 * kDetect / 5);
-    // A round number could synchronize with the program's timers.
+    // The extra 300 ms keep the pauses from synchronizing with the program's timers.
     step.window.every = kDetect + 300 * kMillisecond;
     step.limit = count;
     return step;

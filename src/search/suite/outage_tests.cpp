@@ -13,12 +13,13 @@
 namespace hearsay::search {
 namespace {
 
-/// The time of a late outage. By then a node's counters are higher than they can get again in the rest of the
-/// test.
+/// The time of a late outage. If a restart resets a node's counters, such as its heartbeat, they cannot reach
+/// their old values again in the rest of the test.
 constexpr Duration kLate = 30 * kSecond + 100 * kMillisecond;
 
 /// Which nodes go down. `second` applies only if nodes have roles, and then usually has a different role than
-/// `last`. "Mortal" nodes are those that `killable_among` returns.
+/// `last`. A node is "killable" if its permanent death leaves a live node in each group that others depend on
+/// (see `killable_among`).
 enum class Who : std::uint8_t {
   first,
   second,
@@ -31,11 +32,12 @@ enum class Who : std::uint8_t {
   killable_before_last
 };
 
-/// What the last member does before the death is detected.
+/// What the cluster's last member does after the selected node has died, and before the peers detect that.
 enum class Then : std::uint8_t { nothing, joins, restarts };
 
-/// How the node comes back. A moved or emptied node may stay outside the cluster, which costs the whole
-/// recovery period and a second run.
+/// How the node comes back: unchanged, at a new address, or with an empty data directory. In the last two
+/// cases it may never rejoin, so these tests are expensive: that costs the whole recovery period and a second
+/// run.
 enum class Back : std::uint8_t { as_before, moved, emptied };
 
 struct OutageTest {
@@ -100,7 +102,9 @@ struct OutageTests {
                    .number("victim", spares_first ? 1 : 0, all.size() - 1)];
   }
 
-  /// Returns the first node whose death an invariant with `needs_any` must survive, if there is one.
+  /// Returns the primary, if there is one. An invariant with `needs_any` must hold while any of the nodes
+  /// named there is up. The primary is the first node that such an invariant does not need, so the invariant
+  /// must survive its death.
   std::vector<NodeId> primary() const {
     for (const auto& [name, invariant] : program.server().value().invariants)
       for (const NodeId node : scenario::targets_among(program.file.programs, blank.nodes))
@@ -148,8 +152,8 @@ struct OutageTests {
            (!needs_join || faults::GeneratorContext{program.file.programs, blank.nodes, 0, 0}.can_join());
   }
 
-  /// The time of a second step is provisional: `FixedTests::aim` moves it once the failure detection time is
-  /// known.
+  /// Returns the outage, and the join or restart that follows it, if any. The time of that second step is
+  /// provisional: `FixedTests::aim` moves it once the failure detection time is known.
   std::vector<testgen::TestStep> steps_of(const OutageTest& test) const {
     const std::string keys = fmt::format(
         "nodes = [{}]\nstate = \"{}\"\n{}", fmt::join(nodes_of(test.who), ", "),

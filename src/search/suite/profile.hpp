@@ -14,8 +14,8 @@ namespace hearsay::search {
 struct TestProfile {
   std::string (*title)(const ProgramUnderTest& program);
 
-  /// Returns the fixed tests. The first has no faults. The cheap, productive ones follow, and the expensive
-  /// ones come last.
+  /// Returns the fixed tests. The first has no faults. Cheap tests that often find bugs follow, and the
+  /// expensive ones come last.
   std::vector<Test> (*fixed_tests)(const ProgramUnderTest& program, std::uint64_t seed);
 
   Duration recovery_period;  ///< The minimum time between the end of the faults and the last read.
@@ -28,12 +28,12 @@ struct TestProfile {
   /// If the fixed tests are cheap, the search continues until both together have done this much work.
   std::uint64_t work_with_fixed_tests = 0;
 
-  /// The budget for generated runs before each later fixed test, with each run priced like the fault-free
-  /// one. If 0, all fixed tests come first.
+  /// Fixed tests are interleaved with generated runs. This much work, divided by that of the fault-free run,
+  /// gives the number of generated runs before each such test. If 0, all fixed tests come first.
   std::uint64_t work_before_fixed_test = 0;
 
-  /// Returns a sentence on what failing steps do that the users' usual tool, such as Maelstrom, would not.
-  /// Null if there is no such tool.
+  /// Given the steps of a failing run, returns a sentence on why the tool that users of this kind of program
+  /// usually test with, such as Maelstrom, would not produce them. Null if there is no such tool.
   std::string (*beyond)(const std::vector<testgen::TestStep>& steps) = nullptr;
 };
 

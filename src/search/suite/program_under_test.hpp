@@ -22,8 +22,9 @@ struct ProgramUnderTest {
   bool crash = false;
   std::string from = {};  ///< The command of the old release. Empty if only one release is tested.
 
-  scenario::Scenario file = {};  ///< The program's description. A Maelstrom program needs none.
-  scenario::Table keys = {};     ///< The keys of `[nodes]` that all runs share, without the command.
+  /// The program's description. A program that speaks Maelstrom's protocol needs none.
+  scenario::Scenario file = {};
+  scenario::Table keys = {};  ///< The keys of `[nodes]` that all runs share, without the command.
   /// The expectations on findings, other than the defaults that apply to all programs.
   std::vector<scenario::Expectation> expectations = {};
   /// The expectations that `try` ignores, since they hold only for the description's own faults.
@@ -32,7 +33,8 @@ struct ProgramUnderTest {
   /// The node whose DNS name the others resolve most often. Empty if a run has shown that they resolve none.
   std::optional<NodeId> most_looked_up = 0;
 
-  /// The seed nodes: those that the others name, as far as a run has shown.
+  /// The seed nodes: those whose addresses appear in the commands or files of other nodes. The fault-free run
+  /// reveals them.
   std::vector<NodeId> seeds = {0};
 
   bool has_fixed_size = false;  ///< Whether the command line demands `nodes` in every test.

@@ -108,8 +108,8 @@ class ServerTests {
     for (Test& test : tests_)
       for (TestStep& step : test.test.steps) hit_further_clusters(step);
     std::ranges::stable_sort(tests_, {}, [](const Test& test) { return &entry_of(test.name); });
-    // Warn of traffic that does not return to normal. That is cheap, since all fixed tests share one
-    // fault-free reference run.
+    // Warn of traffic that does not return to its normal level after the faults. That is cheap, since all
+    // fixed tests share one fault-free reference run.
     scenario::Expectation no_storm = scenario::expectation_of_none(*checks::metric_named(checks::kRestless));
     no_storm.severity = scenario::Severity::warn;
     for (Test& test : tests_)
@@ -131,8 +131,9 @@ class ServerTests {
     return {drawn_step(program_.has_one_process() ? "deaf" : generator_name, blank_, program_, at, length)};
   }
 
-  /// Extends a step to the description's other clusters: a fault on the first or last member also hits the
-  /// first or last node of each of them, and likewise in between.
+  /// A description may define further clusters beside the main one. Extends a step on members of the main
+  /// cluster to the node at the same relative position in each further cluster: the first for the first, the
+  /// last for the last, and so on.
   void hit_further_clusters(TestStep& step) const {
     if (step.traits().nodes == nullptr || step.effect == scenario::Effect::requests ||
         step.effect == scenario::Effect::joins)
@@ -186,8 +187,9 @@ class ServerTests {
     test.may_not_apply = true;
   }
 
-  /// Adds the tests for key-value workloads. In `old values`, all nodes have the first values before the
-  /// partition begins, and the writes end before it does, so that none hides its effect.
+  /// Adds the tests for key-value workloads. In the test `old values`, every node has a value for each key
+  /// before the partition begins. The writes stop before the partition heals, so that no later write
+  /// overwrites a stale value and hides it.
   void add_tests_of_maps() {
     const auto with_keys = [this](Test& test) {
       if (blank_.find("publish", "keys") == nullptr) test.test.set("publish", "keys", std::int64_t{25});
@@ -200,8 +202,9 @@ class ServerTests {
                     {step_of("step", "skew", any_node_ + "\nstep = \"-90s\"", kSecond)}, 120));
   }
 
-  /// Adds tests in which one owner gets all writes, and ends with well over a hundred tombstones. A server
-  /// may compact those while another node still has the deleted keys.
+  /// Adds tests for servers in which each key is owned by one node. One owner gets all writes, and ends with
+  /// well over a hundred tombstones. A server may compact those while another node still has the deleted
+  /// keys.
   void add_deletes() {
     constexpr Duration kAway = 10 * kSecond;
     constexpr Duration kWrites = 750;
@@ -248,9 +251,10 @@ class ServerTests {
            kEarly + 7 * kSecond * blank_.nodes + 20 * kSecond);
   }
 
-  /// Adds a test of a node that joins while it has no route. Its calls fail immediately, since behind a
-  /// silent partition TCP would retry for it. The partition is optional: it may hit no packet, since a UDP
-  /// socket that cannot connect sends none.
+  /// Adds a test of a node that joins while it has no route to the others. Its calls fail immediately,
+  /// because if its packets were silently dropped, TCP would retry on the program's behalf. The partition has
+  /// `optional = true`, so the test can pass even if it hits no packet: a UDP socket that cannot connect
+  /// sends none.
   Test& add_isolated_join() {
     const NodeId last = members_.back();
     Test& test = change(
@@ -271,8 +275,8 @@ class ServerTests {
                    fmt::format("nodes = {}\n{}", members_.back(), is_listed ? "peers = \"all\"" : ""), at);
   }
 
-  /// Adds a test of a join when the state is far larger than one packet, both in the old nodes' exchanges and
-  /// in the transfer to the joiner.
+  /// Adds a test of a join when the state is far larger than one packet, both in the exchanges among the old
+  /// nodes and in the transfer to the new one.
   Test& add_large_join() {
     constexpr Duration kWrites = 1'000;
     constexpr Duration kWriting = 10 * kSecond;
@@ -285,8 +289,9 @@ class ServerTests {
     return test;
   }
 
-  /// Whether the program can be tested with two nodes. Groups, roles and `setup` rely on particular nodes,
-  /// and a single process may host more nodes than Hearsay queries.
+  /// Whether the program can be tested with two nodes. Groups, roles and the request `setup` rely on
+  /// particular nodes. And if one process runs the whole cluster, it may contain more nodes than the two that
+  /// Hearsay queries.
   bool may_be_a_pair() const {
     const scenario::Server& server = program_.server().value();
     return blank_.nodes > 2 && !program_.has_fixed_size && !program_.has_one_process() &&
@@ -365,7 +370,7 @@ class ServerTests {
   const ProgramUnderTest& program_;
   testgen::TestCase blank_;
   faults::RandomSource random_;
-  // About a minute. Exactly one could synchronize with the program's timers.
+  // A random length of about a minute. Exactly one minute could synchronize with the program's timers.
   Duration minute_ = random_.time("minute", 50 * kSecond, 70 * kSecond) / kSecond * kSecond;
   std::vector<NodeId> members_;
   std::string any_node_ = "nodes = { count = 1 }";  // A TOML line that selects one random member.

@@ -16,12 +16,14 @@ inline constexpr Duration kEarly = 5 * kSecond + 100 * kMillisecond;
 Test server_test(const ProgramUnderTest& program, const testgen::TestCase& blank, std::string_view name,
                  const char* about, Duration during, std::vector<testgen::TestStep> steps, Duration writes);
 
-/// Returns those of `nodes` that may die permanently without emptying a group that other nodes need. If none
-/// may, it returns all, and the test is later ruled out.
+/// Returns those of `nodes` that may die permanently without leaving a `[[nodes.group]]` that other nodes
+/// depend on with no live node. If none may, it returns all, and list.cpp later marks the test as not
+/// applicable.
 std::vector<NodeId> killable_among(const std::vector<NodeId>& nodes, const ProgramUnderTest& program,
                                    NodeId size);
 
-/// These two return the tests of their tables that suit the server.
+/// Each of these two returns those tests from the table in outage_tests.cpp or action_tests.cpp that suit the
+/// server.
 std::vector<Test> outage_tests(const ProgramUnderTest& program, const testgen::TestCase& blank,
                                const std::vector<NodeId>& members);
 std::vector<Test> action_tests(const ProgramUnderTest& program, const testgen::TestCase& blank);

@@ -10,11 +10,12 @@
 
 namespace hearsay::search {
 
-/// Whether a test belongs to a plain `try`, to the standard suite, to both, or runs only if the user names
-/// it. `none` means that the kind of program does not have it. Users may name any test that exists.
+/// Whether a test belongs to a plain `try`, to the standard suite of `check`, to both, or runs only if the
+/// user names it. `none` means that the test does not exist for this kind of program. Users may name any test
+/// that exists.
 enum class UsedBy : std::uint8_t { none, of_try, standard, both, on_request };
 
-/// Whether a test with this use needs its times fitted to the server.
+/// Whether the times of a test with this use must be scaled to the server's measured timers before it runs.
 inline bool is_fitted(UsedBy use) { return use == UsedBy::standard || use == UsedBy::on_request; }
 
 struct TestEntry {

@@ -72,8 +72,8 @@ testgen::TestStep drawn_step(std::string_view generator_name, const testgen::Tes
       .step(random, {program.file.programs, test.nodes, focus, length, program.is_durable()}, at);
 }
 
-/// Aims at an odd-numbered write, since in a map an even-numbered one may be made concurrently with its
-/// predecessor.
+/// Picks an odd-numbered write, since in a key-value workload an even-numbered one may be made at the same
+/// time as its predecessor, instead of at its own time.
 void aim_at_write(testgen::TestCase& test) {
   if (test.versions == 0) return;
   const testgen::TestStep& first = test.steps.front();

@@ -26,7 +26,8 @@ inline constexpr std::string_view kDeadNode = "dead node";
 inline constexpr std::string_view kDeadMachine = "dead machine";
 inline constexpr std::string_view kFrozenNode = "frozen node";
 inline constexpr std::string_view kLateRestart = "late restart";
-/// The death is this test's last step.
+/// The test in which a node is cut off, comes back, and finally dies. Other code relies on the death being
+/// its last step.
 inline constexpr std::string_view kReturnAndDeath = "return and death";
 
 /// The times in the tests for servers assume that a dead machine is detected within this time.
@@ -41,20 +42,26 @@ enum class Warns : std::uint8_t {
   never,
   /// Failures that are not severe warn, since the cluster may be larger than the program allows.
   if_too_large,
-  always,  ///< A joiner's exit warns too, since a supervisor may be meant to restart it.
+  /// Like `if_too_large`, but the exit of a node that cannot join also only warns, since a supervisor may be
+  /// meant to restart it.
+  always,
 };
 
 struct Test {
   std::string name;
-  /// A description. `comment` replaces the words in braces with the length of the first step.
+  /// A sentence on what the test does. It may give a length in braces, as in "paused for {a second}", which
+  /// `comment` replaces with the actual length of the first step.
   std::string about;
   testgen::TestCase test;
 
-  /// What to report that the nodes sent if the fault had nothing to hit, such as "no datagrams".
+  /// If the fault finds nothing to hit, the result says "nodes sent each other" and this text, such as "no
+  /// datagrams".
   std::string idle_text = {};
   std::string remark = {};   ///< Text to append to the result.
   std::string why_not = {};  ///< Why the test does not apply to this program. Empty if it may apply.
-  bool is_early = false;     ///< Whether it runs before the search, which learns rare log lines from it.
+  /// Whether it runs before any generated run. The search uses the log lines that its fault provokes to
+  /// trigger faults.
+  bool is_early = false;
   bool is_expensive_test = false;  ///< Whether it costs as much as many other tests, and so runs last.
   bool has_two_releases = false;
   Warns warns = Warns::never;
@@ -71,7 +78,8 @@ struct Test {
   bool precedes_detection = false;  ///< Whether its faults must end before the nodes detect them.
   bool meets_a_write = false;       ///< Whether a write must fall within its first step.
   bool ignores_detection = false;   ///< Whether its times are independent of the failure detection time.
-  /// The number of leading steps that are meaningless if they are much shortened.
+  /// How many of the first steps must keep most of their length when the standard suite randomizes the
+  /// lengths of faults.
   std::size_t long_steps = 0;
 
   /// Returns `about` with the actual length of the first step.
@@ -79,7 +87,7 @@ struct Test {
 
   Duration recovery_period() const { return test.recovery_period.value_or(kDefaultRecoveryPeriod); }
 
-  /// Whether it is a fixed test, as opposed to a generated run or a shrinking candidate.
+  /// Whether it is a fixed test, as opposed to a generated run or a run made while shrinking a failure.
   bool is_fixed() const { return name != kSearch && name != kShrinking; }
 
   bool only_warns() const { return warns != Warns::never; }
@@ -96,15 +104,16 @@ struct Test {
 /// Returns a test case for the program with low network latency, and without steps or writes.
 testgen::TestCase blank_test(const ProgramUnderTest& program, std::uint64_t seed);
 
-/// Generates a step for a fixed test with the named generator. The test's seed chooses its nodes.
+/// Generates a step for a fixed test with the `faults::FaultGenerator` of this name. The test's seed chooses
+/// the step's nodes.
 testgen::TestStep drawn_step(std::string_view generator_name, const testgen::TestCase& test,
                              const ProgramUnderTest& program, Duration at, Duration length);
 
 /// Shifts all steps, so that a write falls in the middle of the first one.
 void aim_at_write(testgen::TestCase& test);
 
-/// Returns how long a write may take under faults, based on the fault-free run. A program that gossips rarely
-/// gets longer.
+/// Returns how long a write may take under faults, based on the latency in the fault-free run. A program that
+/// gossips rarely gets a longer deadline.
 Duration deadline_for(const metrics::Outcome& fault_free);
 
 /// Returns a noun phrase for a step, such as "a one-way partition".
