@@ -20,8 +20,8 @@ using regression::Change;
 /// How urgently a scenario needs more runs, from least to most.
 enum class Suspicion : std::uint8_t { hint, undecided, insufficient_runs, hint_in_few_runs, clearly_worse };
 
-/// Returns how many runs the older build needs: all its first runs if any trace differs between the builds,
-/// and otherwise 0.
+/// Returns how many runs the older build needs: all planned ones (`CheckJob::runs`) if the two builds sent
+/// different messages with any seed, and otherwise 0.
 std::uint32_t older_runs_to_evaluate(const CheckedRuns& runs) {
   return runs.equal_traces() < runs.outcome().runs ? runs.work().runs : 0;
 }
@@ -73,7 +73,8 @@ class SuiteCheck {
   }
 
   /// Returns the command of a scenario's program. Scenarios with the same command share what their runs
-  /// reveal, such as a traffic storm.
+  /// reveal. An example is a traffic storm: a run that was ended because it sent 30 times as much as the
+  /// baseline.
   const std::string& program_of(std::size_t i) const { return all_[i].scenario.programs.command; }
 
   void plan_first_runs() {
@@ -84,8 +85,9 @@ class SuiteCheck {
       plan_.set_estimate(runner::EstimateKind::if_unchanged);
   }
 
-  /// For each scenario that may stop early, brings the older build's runs up to the number that `wanted`
-  /// returns. After an error or a storm, the remaining scenarios make their old runs later, one by one.
+  /// For each scenario with `stops_early`, brings the older build's runs up to the number that `wanted`
+  /// returns, in one parallel batch. An error or a traffic storm cancels the rest of the batch, and the
+  /// remaining scenarios then run their older build later, one by one.
   void run_older(std::map<std::size_t, CheckedRuns>& scenarios, const auto& wanted) {
     std::vector<PlannedStage> stages;
     for (const auto& [i, runs] : scenarios)
@@ -104,8 +106,8 @@ class SuiteCheck {
     });
   }
 
-  /// If most runs have the same trace in both builds, the change acts only under some faults. Each scenario
-  /// with a differing trace then gets all its first runs.
+  /// If both builds send exactly the same messages in most runs, the change acts only under some faults. Each
+  /// scenario in which the messages differ then gets all its planned runs.
   void suspect_rare_differences() {
     std::uint32_t all = 0;
     std::uint32_t equal = 0;
@@ -117,9 +119,9 @@ class SuiteCheck {
       if (2 * equal > all && runs.equal_traces() < runs.outcome().runs) runs.suspect();
   }
 
-  /// Whether a scenario that merely hints at a regression has used up its budget. Some faults make each run
-  /// many times more expensive, for example through a storm in both builds. Such a scenario gets twice its
-  /// first runs, and then at most the work of `kMaxRuns` runs of the median scenario.
+  /// Whether a scenario with only weak evidence of a regression has used up its budget. Some faults make each
+  /// run many times more expensive, for example through a traffic storm in both builds. Such a scenario gets
+  /// twice its planned runs, and then at most the work of `kMaxRuns` runs of the median scenario.
   bool is_hint_too_expensive(std::size_t i) const {
     const CheckedRuns& own = begun_.at(i);
     if (!all_[i].stops_early || own.outcome().runs <= 2 * all_[i].runs ||
@@ -131,13 +133,15 @@ class SuiteCheck {
     return own.older_work() > regression::kMaxRuns * upper_median(of_one_run);
   }
 
-  // Whether a scenario begins with a few pilot runs, instead of all its first runs.
+  // Whether a scenario begins with pilot runs: a few runs for a first impression, instead of all planned
+  // ones.
   bool has_pilot(std::size_t i) const {
     return all_[i].stops_early || (all_.size() > 1 && all_[i].adds_runs && !all_[i].against);
   }
 
-  /// Whether scenario `i` can begin with its normal pilot runs, so that they can be made ahead. That is not
-  /// so after a regression, or after its program has shown a storm, much more traffic, or a lasting finding.
+  /// Whether scenario `i` will begin with the normal number of pilot runs and the normal limits, so that they
+  /// can be started in advance. That is not so after a regression, or after its program has shown a traffic
+  /// storm, much more traffic, or a new finding that outlasted the recovery period.
   bool has_planned_pilot(std::size_t i) {
     const std::string& program = program_of(i);
     return has_pilot(i) && waiting_.contains(i) && waiting_.at(i).work().before && !has_regression() &&
@@ -202,9 +206,9 @@ class SuiteCheck {
     }
   }
 
-  /// Completes the first runs of several scenarios in one parallel batch, from `urgent` on, for as long as
-  /// `most_urgent` would pick them in the same order. Returns false if the runs of `urgent` cannot be made
-  /// ahead.
+  /// Completes the planned runs of several scenarios in one parallel batch, in the order of their urgency. It
+  /// uses each scenario's results only if `most_urgent` still picks that scenario next. Returns false, and
+  /// runs nothing, if the runs of `urgent` cannot be started in advance.
   bool complete_together(std::size_t urgent) {
     const auto is_ready = [this](std::size_t i) {
       return has_pilot(i) && !all_[i].stops_early && begun_.at(i).needs_first_runs() &&
@@ -253,8 +257,8 @@ class SuiteCheck {
     if (!is_open(i)) plan_.finish(i);
   }
 
-  /// Pools the scenarios of each program, and re-evaluates a scenario if the pooled runs prove one of its
-  /// failures new.
+  /// A failure may be too rare in one scenario to prove that it is new. Combines the runs of all scenarios of
+  /// the same program, and re-evaluates a scenario if together they prove one of its failures new.
   void pool_failures() {
     if (!std::ranges::all_of(begun_,
                              [this](const auto& each) { return checked_[each.first].check.has_value(); }))
@@ -291,8 +295,8 @@ class SuiteCheck {
   }
 
   /// Returns a scenario's priority for more runs; higher comes first. Among equally suspicious scenarios, the
-  /// cheapest wins. With early stopping, the number of hints ranks before the cost, since few runs often hint
-  /// at one metric by chance.
+  /// cheapest wins. With `stops_early`, the number of metrics that look worse ranks before the cost, since in
+  /// few runs a single metric often looks worse by chance.
   std::tuple<Suspicion, std::ptrdiff_t, std::int64_t> rank_of(std::size_t i) const {
     const metrics::Outcome& outcome = check_of(i).result.outcome;
     const std::uint64_t work = outcome.programs ? outcome.programs->work : outcome.messages.sent;
@@ -301,8 +305,8 @@ class SuiteCheck {
             -static_cast<std::int64_t>(work / outcome.runs)};
   }
 
-  /// Whether a scenario hints at a change in something other than traffic. If traffic has regressed anywhere,
-  /// gains count too, since the user must weigh them against that traffic.
+  /// Whether a scenario has any evidence that a metric other than traffic is worse. If traffic has regressed
+  /// anywhere, improvements count too, since the user must weigh them against that traffic.
   bool has_news_beside_traffic(std::size_t i) const {
     const bool costs_more = std::ranges::any_of(begun_, [this](const auto& each) {
       return has_change(each.first,
@@ -324,7 +328,8 @@ class SuiteCheck {
       });
     });
     if (begun_.at(i).older_may_fail_alike(check_of(i))) return !has_proved_failure;
-    // The runs are slow, and the extra traffic is explanation enough.
+    // This program sends far more than before. So its runs are slow, and the extra traffic already explains
+    // the regression.
     if (costly_.contains(program_of(i))) return false;
     if (begun_.at(i).needs_first_runs()) return suspects_left_ > 0 && has_news_beside_traffic(i);
     return !has_proved_failure && has_change(i, [](const Change& each) {
@@ -358,7 +363,7 @@ class SuiteCheck {
   // Whether the scenario that began last has a storm, or sends far more than before.
   bool has_expensive_runs_ = false;
   std::size_t parts_ = 0;  // The number of shares into which the false-alarm probability is divided.
-  // How many more suspicious scenarios may complete their first runs once the command fails.
+  // How many more suspicious scenarios may complete their planned runs after a regression has been found.
   int suspects_left_ = 2;
 };
 

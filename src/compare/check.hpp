@@ -3,29 +3,31 @@
 // The logic of `hearsay check`: whether scenarios have regressed, against a stored baseline or an older
 // build.
 //
-// Runs are made in stages. The first runs (`CheckJob::runs`) are a scenario's planned sample, and more follow
-// while a metric looks worse.
+// Runs are made in stages. The "first runs" (`CheckJob::runs`) are a scenario's planned sample, and more
+// follow while a metric looks worse.
 //
 // Against a baseline, each scenario of a suite begins with an eighth of its first runs, but at least two. It
-// begins with one run if the program has sent three times as much as before. Once a scenario has regressed,
-// only two more suspicious ones complete their first runs. A frequent failure that is new, or that seems to
-// be fixed, still gets the runs to decide it.
+// begins with one run if, in an earlier scenario, the program has sent three times as much as in the
+// baseline. Once a scenario has regressed, only two more suspicious ones complete their first runs. A
+// frequent failure that is new, or that seems to be fixed, still gets the runs to decide it.
 //
-// Two builds in virtual time get only the runs that the decision needs. Both begin with the same few seeds.
-// Where a message trace differs, the older build completes its first runs, and the newer one gets more only
-// while a metric looks worse. But if most traces are equal, the change acts only under some faults, so the
-// newer build also completes its first runs in the scenarios whose traces differ.
+// Two builds in virtual time get only the runs that the decision needs. Both begin with the same few seeds,
+// and each run yields a trace (a hash of its messages). Where the traces of a seed differ, the older build
+// completes its first runs, and the newer one gets more only while a metric looks worse. But if most traces
+// are equal, the change acts only under some faults, so the newer build also completes its first runs in the
+// scenarios whose traces differ.
 //
-// A new failure or warning must outlast the full recovery period in one run. Later runs that have only those
-// findings stop waiting after twice the baseline's longest time, but at least 40 s, so their times are lower
-// bounds. Runs for a baseline always wait in full, and so do runs that have one of the baseline's findings.
+// A failure or warning that the baseline does not have must outlast the full recovery period in one run.
+// Later runs with only such findings stop waiting sooner: after twice the longest time that the baseline has
+// measured, but at least 40 s. The times that they measure are then lower bounds. Runs for a baseline always
+// wait in full, and so do runs that have one of the baseline's findings.
 //
-// A run is ended as a traffic storm once it sends 30 times as much as the baseline. The idle wait before time
-// 0 has a separate limit, which also allows 30 times what the baseline sent in that wait. The cluster's
-// startup does not count, and the older build of `--against` has no limit.
+// A run is ended as a "traffic storm" once it sends 30 times as much as the baseline. The time for which the
+// cluster idles before the test begins has a separate limit, which also allows 30 times what the baseline
+// sent in that time. The cluster's startup does not count, and the older build of `--against` has no limit.
 //
-// For simulated nodes, all metrics share the false-alarm probability equally. A bound that still holds is not
-// tested for a decline.
+// For simulated nodes, the allowed probability of reporting a false regression is divided equally among all
+// metrics. The metric of an expectation that still holds is not tested for a decline.
 
 #include <cstdint>
 #include <exception>
@@ -44,7 +46,7 @@ namespace hearsay::compare {
 
 using regression::Keys;
 
-/// The names of the two sides of a check.
+/// What a check compares with what, for its messages and reports.
 struct CheckTerms {
   std::string baseline = {};  ///< The path of the baseline file.
   /// An older checkout, or its command. For built-in nodes, it may also be another Hearsay executable.
@@ -68,13 +70,15 @@ struct CheckJob {
   /// Used instead of `older`: has another Hearsay executable measure the scenario. Returns nothing if
   /// interrupted.
   std::function<std::optional<baseline::BaselineEntry>()> measure_older = {};
-  /// Whether a program may get more than `runs` within the budget, for a new baseline or because it looks
-  /// worse.
+  /// Whether a program may get more than `runs` runs, as far as the work budget allows, either to measure a
+  /// new baseline or because it looks worse.
   bool adds_runs = false;
   std::set<NodeId> unchanged_nodes = {};  ///< The nodes that have the same command in `older` and `scenario`.
 
   bool stops_early = false;  ///< Whether both builds may stop before `runs` if nothing hints at a regression.
-  bool fills_cache = false;  ///< Whether `older` makes all `runs` regardless, to fill the cache of old runs.
+  /// Whether `older` makes all `runs` even if the decision needs fewer, so that they can be cached for later
+  /// checks.
+  bool fills_cache = false;
 
   bool is_missing_baseline() const { return !against && !before; }
 };
@@ -99,8 +103,8 @@ std::vector<CheckJobResult> check(runner::Runner& runner, const std::vector<Chec
 
 struct NewBaseline {
   baseline::BaselineEntry entry = {};
-  /// The changes that the new entry would accept. The entry may be stored only if this passes. Empty after an
-  /// interruption.
+  /// The comparison with the old baseline: the changes that storing `entry` would accept. The entry may be
+  /// stored only if this has the verdict `pass`. Empty after an interruption.
   std::optional<report::CheckResult> check = {};
   std::exception_ptr thrown = {};
 };

@@ -44,13 +44,14 @@ bool is_only_renamed(const std::string& key, const Keys& before, const Keys& now
   return key.ends_with(".image") && id_in(before) == id_in(now);
 }
 
-/// Returns an old key's value for display, with secrets masked. A baseline may spell out a secret that no
-/// current scenario has, and that the global mask therefore misses.
+/// Returns an old key's value for display, with secrets masked. The usual masking knows only the secrets of
+/// the current scenarios, so this also looks for secrets that only the baseline contains.
 std::string format_without_secrets(const std::string& key, const Keys& before) {
   const std::string& value = before.at(key);
   if (value.contains("<secret:")) return shortened(value);
   std::set<std::string> secrets(std::from_range, scenario::secrets_in_variable(key, value));
-  // A use such as "--password {word}" also marks the value as a secret.
+  // If another key uses this value through a placeholder, as in "--password {word}", that use can also show
+  // the value to be a secret.
   const std::string placeholder = '{' + key.substr(key.rfind('.') + 1) + '}';
   for (const auto& [other, use] : before)
     if (const std::size_t at = use.find(placeholder); at != std::string::npos)

@@ -26,7 +26,9 @@ baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::O
 
 /// What the evaluation of one scenario needs to know about the whole suite.
 struct PlaceInSuite {
-  double error;            ///< One share of the command's false-alarm probability.
+  /// This scenario's probability of reporting a false regression in one test: the command's total, divided
+  /// among all tests.
+  double error;
   std::uint32_t max_runs;  ///< The maximum number of runs that the scenario may get, unless it is cut short.
   std::string why_cut_short = {};
   std::set<std::string> new_in_suite = {};

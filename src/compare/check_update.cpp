@@ -58,7 +58,9 @@ report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baselin
   work.before = block->second;
   compare_keys(*work.before, terms, work);
   check = evaluated_check(work, outcome, terms, {error, outcome.runs});
-  check.gaps.clear();  // The gaps advise an update of the baseline, which is what this is.
+  // `gaps` lists what could not be compared, and advises updating the baseline, which the user is doing right
+  // now.
+  check.gaps.clear();
   return check;
 }
 

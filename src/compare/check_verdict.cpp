@@ -87,7 +87,8 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
     check.reasons.push_back(*external_traffic + ", so these runs are not checked; keep other clients away");
     return check;
   }
-  // Demand every old metric only after all first runs, since a few runs may miss one by chance.
+  // A metric of the old runs that the new runs do not have is a regression. Apply that rule only once all
+  // planned runs are made, since a few runs may miss a metric by chance.
   const bool needs_all_metrics =
       now.runs >= work.runs && regression::needs_same_metrics(work.before->keys, work.keys);
   const std::size_t stops_before = work.stops_early ? work.runs : 0;
@@ -133,7 +134,8 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
   if (std::optional<std::string> why = coarse_reads(work.scenario, now); why && check.reasons.empty())
     check.reasons.push_back(std::move(*why));
   check.verdict = check.reasons.empty() ? of_changes : Verdict::inconclusive;
-  // If a trace had differed, the older build would have made all its first runs.
+  // Compute the sensitivity as if the older build had made all its planned runs. It stops early only if both
+  // builds sent the same messages, so any real change would have led to all of them.
   const std::size_t older_runs = std::max(before.runs(), stops_before);
   check.visible_share =
       regression::visible_share(now, older_runs, work.against ? max : older_runs, max, error, stops_before);

@@ -29,8 +29,8 @@ void need_same_time(const std::string& before, const std::string& now) {
       now, before, now == "real" ? ", or use a machine that has virtual time" : ""));
 }
 
-/// Whether the baseline may have a finding with this signature stem. Its runs waited in full for their
-/// findings, so the new runs must do the same.
+/// Whether the baseline may have a finding whose signature begins with `stem`. The baseline's runs waited the
+/// full recovery period for their findings, so the new runs must do the same for such a finding.
 bool may_have_stem(const regression::Samples& before, const std::string& stem) {
   return !before.findings || std::ranges::any_of(*before.findings, [&](const auto& each) {
     return each.first.starts_with(stem);
@@ -105,7 +105,8 @@ void CheckedRuns::run_next_stage(const report::CheckResult& check, std::size_t s
     return;
   }
   run_older(regression::kFirstRuns);
-  // Repeat the newer runs, since the additional old runs may have raised the storm limit.
+  // A newer run is ended as a traffic storm at a multiple of the busiest old run's traffic. The additional
+  // old runs may have raised that limit, so repeat the newer runs.
   if (has_storm() && !runner_.interrupted()) extend_to(std::exchange(now_, {}).runs());
 }
 
@@ -143,8 +144,9 @@ bool CheckedRuns::has_storm() const { return now_.merged && checks::storm_in(out
 
 void CheckedRuns::run_older(std::uint32_t runs) { run_in_turns({{work_.older.value(), &older_}}, runs); }
 
-/// In virtual time, the older build runs first, since its traffic sets the storm limit. In real time, the two
-/// builds alternate, so that changes in the machine's load affect both.
+/// In virtual time, the older build runs first, since its traffic determines how much a newer run may send
+/// before it is ended. In real time, the two builds alternate, so that changes in the machine's load affect
+/// both.
 void CheckedRuns::run_programs(std::uint32_t runs) {
   if (!work_.older) return run_newer(runs);
   run_older(1);
@@ -163,9 +165,10 @@ std::uint32_t CheckedRuns::older_runs_of_equal_cost(std::uint32_t runs) const {
   return static_cast<std::uint32_t>(std::min<std::uint64_t>(times * runs, regression::kFirstRuns));
 }
 
-/// Two runs with the full recovery period come first, so that later runs need not wait for the same findings.
-/// Pilot runs may have relied on another scenario's lasting findings, so a scenario that continues after them
-/// still needs those two runs.
+/// Brings the newer side up to `runs`. Two runs with the full recovery period come first. If a new finding
+/// outlasts that period (see `LastingFindings`), later runs wait less for it. The runs of `run_pilot` may
+/// have waited less because of another scenario's findings, so a scenario that continues after them still
+/// needs those two runs.
 void CheckedRuns::run_newer(std::uint32_t runs) {
   if (borrowed_ != nullptr) return run_with_limits(runs, *borrowed_);
   const std::uint32_t completed = now_.runs();
@@ -274,8 +277,8 @@ bool CheckedRuns::is_missing_metric(const report::CheckResult& check) const {
   });
 }
 
-/// A stage never crosses the number of runs in the baseline: it ends there, so that both sides have the same
-/// seeds.
+/// A stage (one batch of runs) that would take the newer side beyond the baseline's number of runs ends at
+/// that number, so that both sides are compared once with exactly the same seeds.
 std::uint32_t CheckedRuns::next_stage(const report::CheckResult& check, std::size_t scenarios) const {
   const std::uint32_t completed = outcome().runs;
   if (needs_first_runs() && !work_.stops_early) return work_.runs;

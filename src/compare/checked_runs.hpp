@@ -10,22 +10,25 @@
 
 namespace hearsay::compare {
 
-/// The findings that the baseline does not have, and that have outlasted a full recovery period, as signature
-/// stems (`checks::stem_of`). Later runs need not wait in full for them.
+/// The findings that the baseline does not have, and that have outlasted a full recovery period. Each is
+/// named by `checks::stem_of`, its signature without the parts that follow-up runs add. Later runs need not
+/// wait in full for them.
 using LastingFindings = std::set<std::string>;
 
 /// The runs of one scenario in `check`, including those of the older build if there is no baseline. `begin`
 /// and `extend_to` return false if they are interrupted; the runs completed so far are kept.
 class CheckedRuns {
  public:
-  /// `plan` has one part for each scenario, and `index` is this scenario's place in it and in `all`.
+  /// `all` has the jobs of the whole command, and `plan`, the progress estimate, has one part for each.
+  /// `index` is this scenario's position in both.
   CheckedRuns(runner::Runner& runner, runner::Runner& of_older, const std::vector<CheckJob>& all,
               std::size_t index, const CheckTerms& terms, runner::WorkPlan& plan);
 
-  /// Makes all first runs (`CheckJob::runs`).
+  /// Makes all planned runs (`CheckJob::runs`), which are also called the first runs.
   bool begin();
 
-  /// Makes only `runs` pilot runs. They do not wait in full for the findings in `lasting`.
+  /// Makes only `runs` runs, for a first impression. They do not wait the full recovery period for the
+  /// findings in `lasting`.
   void run_pilot(std::uint32_t runs, const LastingFindings& lasting);
 
   /// Makes a single run, which may reveal a crash. That run ends once it has cost as much as ten runs of the
@@ -36,21 +39,22 @@ class CheckedRuns {
   /// lasting findings.
   bool waits_in_full() const { return lasting_.empty() && !has_shortened_runs(); }
 
-  /// Supplies the next runs of the newer side, which were made ahead. They are used before any new run
-  /// starts.
+  /// Supplies runs of the newer side that were started in advance (see runs_ahead.hpp). They are used before
+  /// any new run starts.
   void supply(std::vector<runner::Runs> runs) { supplied_ = std::move(runs); }
 
-  /// Adds the next runs of the older build, which were made ahead.
+  /// Adds runs of the older build that were started in advance.
   void add_older(std::vector<runner::Runs> runs);
 
-  /// Makes the runs of the next stage, so that the newer side has at least `min`. If `older_may_fail_alike`,
-  /// it runs the older build instead.
+  /// Makes the next stage (batch) of runs, so that the newer side has at least `min`. If
+  /// `older_may_fail_alike`, it runs the older build instead.
   void run_next_stage(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min);
 
-  /// Makes this scenario complete its first runs, even without a hint of a regression.
+  /// Makes this scenario complete its planned runs, even without any sign of a regression.
   void suspect() { is_suspect_ = true; }
 
-  /// Brings the number of runs up to `runs`, but stops at a traffic storm.
+  /// Brings the number of runs up to `runs`, but stops at a traffic storm: a run that is ended for sending 30
+  /// times as much as the old runs.
   bool extend_to(std::uint32_t runs);
 
   /// Returns the most runs that this scenario may get, if all `scenarios` share the budget equally. Runs in
@@ -72,7 +76,7 @@ class CheckedRuns {
   std::uint32_t older_runs() const { return older_.runs(); }
   std::uint64_t older_work() const { return older_.merged.value().programs.value().work; }
 
-  /// Returns how many runs have the same message trace as the older build's run with the same seed.
+  /// Returns how many runs sent exactly the same messages as the older build's run with the same seed.
   std::uint32_t equal_traces() const;
 
   /// Whether the program sends several times as much as before, by any measure of its traffic. Its runs are
@@ -123,12 +127,12 @@ class CheckedRuns {
   std::vector<runner::Runs> supplied_;
   Duration spent_ = 0;
   LastingFindings lasting_;  // The lasting findings that this scenario's runs have shown.
-  // During `run_pilot`: those of other scenarios, used in place of `lasting_`.
+  // During `run_pilot`: the lasting findings of other scenarios, used in place of `lasting_`.
   const LastingFindings* borrowed_ = nullptr;
 };
 
-/// Returns the scenario for the newer side, with the traffic limit and the shortened wait that follow from
-/// its baseline.
+/// Returns the scenario for the newer side, with two limits derived from the old results: the traffic at
+/// which a run is ended as a storm, and a shorter recovery period for the findings in `lasting`.
 scenario::Scenario scenario_to_check(const CheckJob& work, const LastingFindings& lasting);
 
 /// Returns a job's title for the progress line, such as "loss (3 of 18)".

@@ -66,9 +66,9 @@ class ComparedRows {
   }
 
  private:
-  /// Returns the runs per row in the first stage and in the last, estimated from the one run that each row
-  /// has made. Later stages get less real time than the first, which already decides the rows that differ
-  /// much.
+  /// Returns the runs per row in the first stage (batch of runs) and after the last, from the cost of the one
+  /// run that each row has made. The first stage may take `kMaxRealTime`. More runs are added only within a
+  /// third of that time, since the first stage already decides the rows that differ much.
   std::pair<std::uint32_t, std::uint32_t> runs_within_budget(bool has_gate) const {
     Duration real_time = 0;
     std::uint64_t work = 0;

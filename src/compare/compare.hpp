@@ -17,8 +17,8 @@ namespace hearsay::compare {
 
 inline constexpr std::size_t kStages = 3;
 
-/// The runs of each row in the first stage. With `--gate`, programs begin with `regression::kFirstRuns`
-/// instead.
+/// Runs are made in stages, and the rows are compared after each. This is the number of runs of each row in
+/// the first stage. With `--gate`, programs begin with `regression::kFirstRuns` instead.
 inline constexpr std::uint32_t kFirstStageRuns = 24;
 
 /// The maximum runs of all rows together. With `--gate`, programs use `regression::affordable_runs` instead.

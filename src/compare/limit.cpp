@@ -32,23 +32,26 @@ using verdict::Verdict;
 
 constexpr std::size_t kFirstParts = 8;
 constexpr std::size_t kFewFirstParts = 4;  // Used if runs are expensive.
-// If all of these commit, that shows a commit rate of at least 99%.
+// The number of versions with which a row is first tried. If all of them commit, that shows a commit rate of
+// at least 99%.
 constexpr std::uint64_t kFirstVersions = 500;
-constexpr std::uint64_t kSureVersions = 3'000;  // The minimum at each end of the answer.
+// The minimum number of versions in each of the two rows that bound the answer.
+constexpr std::uint64_t kSureVersions = 3'000;
 
 // The work budget of a search, in messages: about 7 s on one core. A version counts as `kWorkOfAVersion`
 // messages.
 constexpr std::uint64_t kMaxWork = 400'000'000;
 constexpr std::uint64_t kWorkOfAVersion = 4'000;
-// The cost of a message, except in the protocol `push` without entries, where it is 1.
+// How much of `kMaxWork` one simulated message uses. It uses only 1 in the cheapest case: the protocol `push`
+// with versions that carry no key-value data (`publish.entries` is 0).
 constexpr std::uint64_t kWorkOfOtherMessages = 5;
 
-// The error probability of each evaluation of a row. Although a search evaluates some rows many times, at
-// most one search in 20 misses the breaking point, as `hearsay-study limit` shows.
+// The probability that one statistical test gives a row the wrong verdict. Although a search tests some rows
+// many times, at most one search in 20 misses the breaking point, as `hearsay-study limit` shows.
 constexpr double kError = 0.03;
 
-// The range is divided into this many strides. The search moves in whole strides, so that it returns to rows
-// it has already tried.
+// The range is divided into this many equal intervals, called strides. The search moves in whole strides, so
+// that it returns to rows it has already tried.
 constexpr std::size_t kStrides = 69;
 // The width of the answer, in strides: 4 percentage points of a range of 0..90%.
 constexpr std::size_t kNear = 3;
@@ -155,7 +158,8 @@ class LimitSearch {
     return verdict_at(gap->first) == Verdict::pass ? gap->first : gap->second;
   }
 
-  /// Whether the search treats versions as independent although they share messages.
+  /// Whether the statistics treat versions as independent trials, although several versions travel in one
+  /// message and so are lost together.
   bool ignores_coupling() const { return are_coupled_ && uses_likelihood(); }
 
   /// Returns the messages per version at a row, and runs that row if necessary.
@@ -291,8 +295,8 @@ class LimitSearch {
     return true;
   }
 
-  /// Whether rows far from the breaking point use their more likely verdict, since a significant one would
-  /// take too many runs.
+  /// Whether rows far from the breaking point get the verdict that their measured rate suggests, even if it
+  /// is not significant. That is done if significance would take too many runs.
   bool uses_likelihood() const { return options_.few_runs || (are_coupled_ && !share_fate_); }
 
   /// Returns a row's significant verdict, or `inconclusive`. Versions that share messages are not
@@ -320,9 +324,9 @@ class LimitSearch {
     return !is_sure(row) && tried_.at(row).runs >= (options_.few_runs ? 2 : 8) * first_runs(row);
   }
 
-  /// Returns the verdict that the search works with. If `uses_likelihood`, that is the more likely verdict,
-  /// until many runs have left the row inconclusive. Otherwise weaker evidence is accepted only once the
-  /// budget is spent.
+  /// Returns the verdict that the search assumes for a row. A significant verdict always counts. If there is
+  /// none and `uses_likelihood`, the more likely verdict counts, until many runs have left the row
+  /// inconclusive. Without `uses_likelihood`, weaker evidence is accepted only once the budget is spent.
   Verdict verdict_at(std::size_t row) const {
     constexpr double kSeemingly = 0.25;
     if (uses_likelihood() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).likelier_verdict();
@@ -359,8 +363,9 @@ class LimitSearch {
     return (kFirstVersions + versions - 1) / versions;
   }
 
-  /// Adds runs to a row: first enough for `kFirstVersions`, and later as many again or a quarter more,
-  /// whichever is greater. If runs are expensive, it begins with two.
+  /// Adds runs to a row. The first batch has enough runs for `kFirstVersions`. Each later batch has that
+  /// size, or a quarter of the row's runs so far if that is more. If runs are expensive, a row begins with
+  /// two.
   void measure(std::size_t row) {
     constexpr std::uint64_t kLook = 2;
     const std::uint64_t first = first_runs(row);
@@ -409,7 +414,8 @@ class LimitSearch {
   std::map<std::size_t, report::LimitRow> batches_;
   std::uint64_t runs_ = 0;
   std::uint64_t work_ = 0;
-  bool are_coupled_ = false;  // Whether versions share messages.
+  // Whether one message may carry several versions, so that their outcomes are correlated.
+  bool are_coupled_ = false;
   // Whether a fault makes one random choice for a whole run, so that only runs are independent.
   bool share_fate_ = false;
 };
@@ -428,8 +434,8 @@ std::vector<Variant> with_next_fanout(const std::string& key, const std::vector<
   return next;
 }
 
-/// Searches again with the rows in `more`, which have the next fanout. Compares the message cost at the last
-/// row where the condition holds with the original fanout.
+/// Repeats the search with the rows in `more`, whose fanout is greater by one. Compares the messages per
+/// version of both fanouts at the last row where the condition holds with the original fanout.
 std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::vector<Variant>& more) {
   const auto row = search.holds_at();
   if (!row || more.empty()) return {};
@@ -449,7 +455,8 @@ void explain_faults(const std::vector<Variant>& variants, report::LimitResult& l
   limit.varies_loss = report::is_loss_key(limit.key, variants.front().scenario);
   limit.loss =
       report::loss_legend({&variants.front().scenario, &variants.back().scenario}, {limit.key}, total);
-  // The answer may name only the faults that hit in every row where the condition holds.
+  // `limit.beside` lists the other faults under which the answer is said to hold. Include only those that hit
+  // in every row where the condition holds.
   const bool ever_holds = std::ranges::contains(limit.rows, Verdict::pass, &report::LimitRow::verdict);
   for (const scenario::Fault& fault : variants.front().scenario.faults) {
     const auto is_missing_it = [&](const report::LimitRow& row) {
@@ -483,7 +490,9 @@ report::LimitResult search_limit(runner::Runner& runner, const std::string& key,
   }
   limit.goal = verdict::goal_of(condition_of(options.until, scenario));
   runner::WorkPlan plan(listener, 2, runner::EstimateKind::at_most);
-  plan.finish(1);  // Only the answer shows whether a search with the next fanout follows.
+  // Part 0 of the progress estimate is this search, and part 1 is a second search with a greater fanout.
+  // Leave part 1 out of the estimate for now, since it runs only if this search finds a breaking point.
+  plan.finish(1);
   LimitSearch search(runner, plan, 0, variants, options, kNear);
   limit.interrupted = !search.run();
   plan.finish(0);

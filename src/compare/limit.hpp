@@ -15,7 +15,8 @@ namespace hearsay::compare {
 
 struct SearchOptions {
   std::string until = "commit_rate >= 99%";  ///< The condition. For built-in nodes, it must be on a rate.
-  bool next_fanout = true;                   ///< Whether to search again with the fanout increased by one.
+  /// Whether to search again with the fanout increased by one, to show how much that moves the limit.
+  bool next_fanout = true;
   /// Whether runs are expensive. The search then makes at most `kRunsOfASearch`, and is less precise.
   bool few_runs = false;
 };

@@ -52,7 +52,8 @@ class SearchOfRuns {
 
   /// Returns the row to run next, or nothing if the search is complete.
   std::optional<std::size_t> next() const {
-    // The answer is at most this fraction of the range wide: 4 percentage points of 0..90%.
+    // The search ends once the value that holds and the value that fails are at most 1/`kFineness` of the
+    // range apart: 4 percentage points of 0..90%.
     constexpr std::size_t kFineness = 23;
     std::vector<std::size_t> indices;
     indices.reserve(tried_.size());

@@ -27,7 +27,8 @@ std::vector<regression::Change> changes_between(const report::VariantResult& one
        .has_other_method = one.method != other.method || one.has_signatures != other.has_signatures});
 }
 
-/// Returns the false-alarm probability for one row in one stage.
+/// Divides `error`, the command's probability of reporting a false regression, among the rows. For built-in
+/// nodes it is also divided among the stages (batches of runs) after which a row is tested.
 double error_of_row(const report::ComparisonResult& comparison, double error = regression::kFalseAlarm) {
   const std::size_t rows = comparison.rows.size();
   return error /

@@ -11,8 +11,8 @@
 namespace hearsay::compare {
 
 /// Marks the reference row, and gives every other row its result relative to it, unless either was
-/// interrupted. If no row really differs, the probability that any row is reported worse in any stage is at
-/// most `error`.
+/// interrupted. If no row really differs, the probability that any row is reported worse is at most `error`,
+/// even though the rows are compared again after each batch of runs.
 void set_against(report::ComparisonResult& comparison, std::size_t reference,
                  double error = regression::kFalseAlarm);
 
@@ -28,7 +28,9 @@ struct OpenComparisons {
   /// The estimated runs that would decide each row that may be worse. 0 if there is no such row.
   std::uint64_t runs = 0;
   std::string obstacle = {};  ///< The reason why no number of runs would decide some row, or empty.
-  double visible_share = 0;   ///< The `regression::visible_share` of the least sensitive row.
+  /// The smallest share of runs that a regression must affect for the comparison to notice it
+  /// (`regression::visible_share`), in the least sensitive row.
+  double visible_share = 0;
 };
 
 OpenComparisons find_undecided(const report::ComparisonResult& comparison);

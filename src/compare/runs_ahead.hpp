@@ -1,8 +1,8 @@
 #pragma once
 
-// Speculative execution for `check`. It evaluates one stage of one scenario at a time, and each result may
-// change what comes next. To keep all workers busy, the runs of the likely next stages start early. A wrong
-// guess only wastes runs, so the result does not depend on the number of workers.
+// Speculative execution for `check`. That command evaluates one stage (batch of runs) of one scenario at a
+// time, and each result may change what comes next. To keep all workers busy, the runs of the likely next
+// stages start early. A wrong guess only wastes runs, so the result does not depend on the number of workers.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,7 +25,8 @@ struct PlannedStage {
 using StageCallback = std::function<bool(std::size_t stage, std::vector<runner::Runs> runs)>;
 
 /// Submits the runs of all stages to the workers together, and passes each stage's results to `take`, in
-/// order. A traffic storm or an error ends its stage early, and cancels the later ones.
+/// order. An error, or a run that is ended for excessive traffic, ends its stage early and cancels the later
+/// ones.
 void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
                const std::vector<PlannedStage>& stages, runner::WorkPlan& plan, const StageCallback& take);
 
