@@ -3,8 +3,8 @@
 // Holds the smallest failing test case that the minimizer has found so far, and tries smaller candidates in
 // its place.
 //
-// Candidates go to the oracle as an ordered list, in which only the first failing one counts. The oracle can
-// therefore run them in parallel without changing the result.
+// Candidates go to the `Oracle`, which runs them, as an ordered list in which only the first failing one
+// counts. The oracle can therefore run them in parallel without changing the result.
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,8 @@
 #pragma once
 
-// Finds the nodes that a test case kills permanently. A node cannot work without the groups that it names in
-// the key `after`, so a valid test leaves at least one node of each of those groups alive.
+// Finds the nodes that a test case kills permanently. A description may divide its nodes into groups
+// (`[[nodes.group]]`), and the key `after` names the groups that a node cannot work without. A valid test
+// leaves at least one node of each such group alive.
 
 #include <optional>
 #include <set>

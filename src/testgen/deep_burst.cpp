@@ -39,7 +39,8 @@ class DeepBurstGenerator {
     for (const StepGenerator& step_generator : builder.catalog.generators) {
       const Effect effect = step_generator.kind->known.effect;
       if (step_generator.generator->min_nodes > builder.test.nodes || effect == Effect::joins) continue;
-      // Skips restarts without a length, such as a rolling one: they are slow, and wipe every node's memory.
+      // Skips restarts that have no length parameter, such as a rolling restart: they are slow, and wipe
+      // every node's memory.
       if (effect == Effect::stops && !step_generator.generator->has_length) continue;
       if (step_generator.generator->place == faults::FaultGenerator::Position::aftermath)
         aftermaths_.push_back(&step_generator);
@@ -200,8 +201,9 @@ class DeepBurstGenerator {
       builder_.add(step_of({generator, random, node(random), begin_, length}));
   }
 
-  /// Adds `step` with a trigger: a rare log line that faults with the effect of `last` have caused in earlier
-  /// runs. Returns false, and adds nothing, if no such line is known.
+  /// Adds `step`, to be triggered by a log line. The line is one that faults with the same effect as `last`
+  /// have caused in earlier runs, and that the fault-free run did not have. Returns false, and adds nothing,
+  /// if no such line is known.
   bool wait_for_line(TestStep step, const Choice& last, const RandomSource& random) {
     const auto lines = builder_.catalog.rare_lines.find(last.generator->kind->known.effect);
     if (lines == builder_.catalog.rare_lines.end() || lines->second.empty()) return false;

@@ -23,8 +23,8 @@ struct DeepBurst {
 };
 
 /// Adds a burst that starts at `begin`. Each step is timed relative to an earlier one: it races that step,
-/// overlaps it, follows it closely, or is triggered by a rare log line that the step causes. The burst often
-/// ends with ordinary operator actions, which reveal what the steps broke.
+/// overlaps it, follows it closely, or is triggered by a log line that such a step has caused in earlier
+/// runs. The burst often ends with ordinary operator actions, which reveal what the steps broke.
 void draw_deep_burst(TestCaseBuilder& builder, const DeepBurst& burst, const faults::RandomSource& random,
                      Duration begin);
 

@@ -1,7 +1,8 @@
 #pragma once
 
-// The catalog of the steps that a search may generate for one program. Each kind of fault declares its
-// generators, and `add_step_generators` selects those that suit the program.
+// The catalog of the steps that a search may generate for one program. Each kind of fault declares
+// generators, which produce random steps of that kind. `add_step_generators` selects those that suit the
+// program.
 
 #include <functional>
 #include <map>

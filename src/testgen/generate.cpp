@@ -32,9 +32,10 @@ bool crashes_many_programs(const TestStep& step) {
   return step.generator != nullptr && step.generator->crashes_many_programs;
 }
 
-/// Generates one test case. Its steps come in chains, bursts or pairs (see `RunShape::Steps`). A chain is a
-/// few closely timed steps around one focus node. Its lead step rotates through the catalog, and the others
-/// are random.
+/// Generates one test case. Its steps come in chains, bursts or pairs (see `RunShape::Steps`). A burst is
+/// many closely timed steps of a few kinds, and a pair is two steps that a search tests together. A chain is
+/// a few closely timed steps that mostly target one node, the focus. One of them, the lead, takes the
+/// catalog's generators in turn, so that each gets used. The others are random.
 class Generator {
  public:
   Generator(const FaultCatalog& catalog, std::uint64_t seed)
@@ -102,8 +103,8 @@ class Generator {
     }
   }
 
-  /// Adds rounds of one burst each, and then the final steps. The time budget does not depend on the tempo
-  /// (the longest step duration), so a run with short steps gets more bursts.
+  /// Adds rounds of one burst each, and then the final steps (see `draw_ending`). The total time is chosen
+  /// independently of the maximum step duration, so a run with short steps gets more bursts.
   void draw_bursts() {
     // Low enough that one more round stays within a scenario's limit on steps.
     constexpr std::size_t kEnoughSteps = 150;
@@ -262,9 +263,9 @@ class Generator {
     end_ = test_.steps_end() + scale_.pause_after;
   }
 
-  /// Adds the final steps, such as a permanent death or a wipe. They come last because some findings are
-  /// tolerated after them, which would hide bugs in later rounds. If all nodes join through node 0, that node
-  /// is spared.
+  /// Adds the final steps, such as a permanent death or a wiped data directory. They come last because some
+  /// findings are tolerated after them, which would hide bugs in later rounds. If all nodes join through node
+  /// 0, that node is spared.
   void draw_ending(const RandomSource& random, Duration begin, std::optional<NodeId> victim = {}) {
     const bool is_death =
         max_destroyed_ > 0 &&
@@ -299,8 +300,8 @@ class Generator {
     }
   }
 
-  /// Returns the first member, starting at `drawn` and wrapping around, whose death leaves every required
-  /// group a live node. Nodes below `first` are never chosen.
+  /// Returns the first member, starting at `drawn` and wrapping around, whose death leaves a live node in
+  /// each `[[nodes.group]]` that other nodes depend on. Nodes below `first` are never chosen.
   std::optional<NodeId> next_killable(NodeId drawn, NodeId first) const {
     for (NodeId i = 0; first + i < members_; ++i) {
       const NodeId node = first + (drawn - first + i) % (members_ - first);

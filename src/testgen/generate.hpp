@@ -14,8 +14,8 @@ namespace hearsay::testgen {
 std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number);
 std::uint64_t number_of_run(std::uint64_t seed);
 
-/// Generates the test case for a seed from `seed_of_run`. The run's number selects its shape (see
-/// shapes.hpp).
+/// Generates the test case for a seed from `seed_of_run`. The run's number selects the template that it
+/// follows (`RunShape` in shapes.hpp).
 TestCase generate(const FaultCatalog& catalog, std::uint64_t seed);
 
 }  // namespace hearsay::testgen

@@ -65,7 +65,8 @@ class LoadGenerator {
   using Steps = RunShape::Steps;
   using Load = RunShape::Load;
 
-  /// Shifts some chains of steps, so that each begins just before a write, or while a write spreads.
+  /// Shifts some chains (groups of closely timed steps), so that each begins just before a write, or while a
+  /// write spreads.
   void aim_at_writes() {
     chains_.push_back(test_.steps.size());
     for (std::size_t i = 0; i + 1 < chains_.size(); ++i) {

@@ -8,9 +8,9 @@
 
 namespace hearsay::testgen {
 
-/// Sets the load of the builder's test case, whose last round ends at `end`. `chains` has the index of the
-/// first step of each chain (a group of closely timed steps). Some chains are moved to begin close to a
-/// write.
+/// Chooses the client writes and reads of the builder's test case, whose last round ends at `end`. `chains`
+/// has the index of the first step of each chain (a group of closely timed steps). Some chains are moved to
+/// begin close to a write.
 void draw_load(TestCaseBuilder& builder, const ShapeTurn& turn, const faults::RandomSource& random,
                Duration end, std::vector<std::size_t> chains);
 

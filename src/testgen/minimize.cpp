@@ -97,7 +97,8 @@ class Minimizer {
     MinimalTestCase found = {test_, thresholds_.found(), test_.steps};
     for (std::string before; std::exchange(before, test_.toml()) != test_.toml();) polish();
     if (limits_.is_expensive && found.test != test_ && !oracle_.is_spent()) {
-      // The report shows the thresholds beside the smallest run, so they must match it.
+      // The thresholds (how large each quantity must be for the failure to occur) were measured before
+      // `polish` changed the test case. The report shows them beside the smallest run, so measure them again.
       thresholds_.find_again();
       return {test_, thresholds_.found(), test_.steps};
     }
@@ -140,7 +141,8 @@ class Minimizer {
     thresholds_.make_deltas_distinct();
   }
 
-  /// The shrinking passes that also change seeds and timings, and therefore yield no thresholds.
+  /// The shrinking passes that also change seeds and timings. They record no thresholds, since a threshold
+  /// holds only for one seed.
   void polish() {
     if (limits_.is_expensive) {
       take_fewer_nodes();
@@ -222,9 +224,9 @@ class Minimizer {
 
   void close_gaps() { candidates_.take(without_gaps(test_)); }
 
-  /// Tries to simplify each step: milder parameter values (as its kind declares them), a single hit, all
-  /// traffic instead of one protocol or port, a fixed time instead of a log trigger, and one node instead of
-  /// several or of a role.
+  /// Tries to simplify each step in these ways: the milder parameter values that its kind of fault declares,
+  /// only one hit, all traffic instead of one protocol or port, a constant start time instead of a trigger on
+  /// a log line, and one node instead of several or of a role.
   void make_milder() {
     constexpr std::size_t kMaxNodes = 5;
     std::vector<Change> changes;
@@ -251,8 +253,8 @@ class Minimizer {
     candidates_.take_each(changes);
   }
 
-  /// If only one fault is left, tries starting it and the writes at time 0. A fault that begins long before
-  /// the first write it affects would inflate the threshold for its length.
+  /// If only one fault is left, tries starting it and the writes at time 0. If a fault begins long before the
+  /// first write that it affects, the shortest failing length would include that idle time.
   void begin_immediately() {
     if (test_.steps.size() != 1 || test_.steps[0].window.length == kNever) return;
     TestCase sooner = test_;
@@ -323,8 +325,8 @@ class Minimizer {
     candidates_.take_first(smaller);
   }
 
-  /// Tries smaller clusters. Each size also gets other seeds, and a variant in which limited faults hit only
-  /// once, since the failure may need either.
+  /// Tries smaller clusters. Each size also gets other seeds, and a variant in which each fault that has a
+  /// `limit` on its hits gets a limit of 1, since the failure may need either.
   void take_fewer_nodes() {
     if (limits_.needs_all_nodes) return;
     std::vector<TestCase> smaller;

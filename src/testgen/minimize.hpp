@@ -62,14 +62,15 @@ struct MinimizerLimits {
   bool is_expensive = false;
   bool keeps_nodes = false;  ///< Whether the cluster size stays fixed while thresholds are measured.
   bool has_thresholds = true;
-  /// Whether the nodes have different jobs, so that a smaller cluster may fail for another reason.
+  /// Whether some nodes are configured differently in more than their command, so that a smaller cluster may
+  /// fail for another reason.
   bool needs_all_nodes = false;
   scenario::ProgramConfig program = {};  ///< The program, which determines the nodes' names and groups.
 };
 
 /// Returns the smallest failing test case that it finds. It first cuts the run down to the failing round, and
-/// removes steps as delta debugging does. It then reduces one quantity at a time, which yields the
-/// thresholds. Finally it also tries other seeds and timings. The result keeps the original recovery period.
+/// removes steps as delta debugging does. It then reduces one quantity at a time, which yields a `Threshold`
+/// for each. Finally it also tries other seeds and timings. The result keeps the original recovery period.
 MinimalTestCase minimize(TestCase failing, Oracle& oracle, const MinimizerLimits& limits);
 
 }  // namespace hearsay::testgen

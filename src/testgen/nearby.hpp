@@ -10,7 +10,7 @@ namespace hearsay::testgen {
 
 /// Returns the steps of `test` as `[[fault]]` tables, with ranges in place of their start times and lengths.
 /// Each range begins at the original value. No value in a range changes the order in which steps begin and
-/// end, and a short gap between two steps stays short.
+/// end, and steps that are close in time stay close.
 scenario::Array steps_with_nearby_times(const TestCase& test);
 
 }  // namespace hearsay::testgen

@@ -24,7 +24,8 @@ std::vector<SimpleStep> simple_steps_of(const FaultCatalog& catalog) {
     if (generator.kind->known.effect == Effect::requests) {
       for (const auto& [name, action] : catalog.program.programs.server->actions)
         if (name != scenario::kRemove) all.push_back({.step_generator = i, .action = name});
-      // Uses one step per protocol, or one per port if the program has only one protocol.
+      // A generator that always targets part of the traffic gives one step per protocol, or one per port if
+      // the program has only one protocol.
     } else if (generator.generator->is_narrow) {
       for (const StepGenerator::Part& part : generator.traffic)
         if (part.protocol.empty() == generator.traffic.front().protocol.empty()) all.push_back({i, part});
@@ -106,8 +107,9 @@ class PairGenerator {
     return builder_.test.steps.back().name;
   }
 
-  /// Adds a round that tests repair: all messages are dropped for a second, while a client writes and while
-  /// the focus node and a peer each get an operator action.
+  /// Adds a round that tests whether the cluster still repairs missed updates. All messages are dropped for a
+  /// second, while a client writes, and while the pairs' main target (`focus()`) and one peer each get an
+  /// operator action.
   void add_lost_change(const RandomSource& random) {
     const auto loss = std::ranges::find_if(catalog_.generators, [](const StepGenerator& generator) {
       return generator.kind->known.effect == Effect::drops && generator.kind->known.is_uniform;

@@ -19,12 +19,13 @@ namespace hearsay::testgen {
 /// `StepPair::Moment`.
 std::vector<StepPair> pairs_of(const FaultCatalog& catalog);
 
-/// Returns the indices in `catalog.pairs` that the `turn`-th run of pairs tests. No pair repeats before all
-/// have been used. The order depends only on `of_search`, the search's random source.
+/// Returns the indices in `catalog.pairs` of the pairs for one run. `turn` is the number of earlier runs that
+/// tested pairs. No pair repeats before all have been used. The order depends only on `of_search`, the
+/// search's random source.
 std::vector<std::size_t> pairs_of_turn(const FaultCatalog& catalog, const faults::RandomSource& of_search,
                                        std::uint64_t turn);
 
-/// Adds a round for each pair in `indices`, all around the same focus node, and returns that node. After each
+/// Adds a round for each pair in `indices`. All pairs mainly target one node, which it returns. After each
 /// pair, an update must spread although its first messages are dropped. The caller must have clients write at
 /// each multiple of `test.interval`.
 NodeId draw_pairs(TestCaseBuilder& builder, const std::vector<std::size_t>& indices,

@@ -55,7 +55,8 @@ void visit_step(TestStep& step, NodeId nodes, const scenario::ProgramConfig& pro
       visit_names(*names, nodes, program, visit);
 }
 
-/// Visits the selectors of `[[nodes.group]]`, such as that of the nodes which run another release.
+/// Visits the key `nodes` of each `[[nodes.group]]`. Such a table gives some nodes their own configuration,
+/// for example another release.
 void visit_groups(TestCase& test, const Visit& visit) {
   const scenario::Node* const written = test.find("nodes", "group");
   if (written == nullptr) return;
@@ -65,15 +66,15 @@ void visit_groups(TestCase& test, const Visit& visit) {
     scenario::Node& nodes = std::get<scenario::Table>(group.value).find("nodes")->node;
     scenario::ParsedValue<scenario::Selector> selector =
         scenario::selector(scenario::SelectorContext::nodes, any).read(nodes);
-    if (!selector) continue;  // The selector names a set in `[cluster.groups]`.
+    if (!selector) continue;  // `nodes` is a name defined in `[cluster.groups]`, which `visit_sets` handles.
     visit_selector(*selector, visit);
     nodes = scenario::node_of(*selector);
   }
   test.set("nodes", "group", std::move(groups));
 }
 
-/// Visits the sets in `[cluster.groups]`, and removes those that become empty. A randomly chosen set is
-/// limited to `max` nodes.
+/// Visits the named sets of nodes that `[cluster.groups]` defines, and removes those that become empty. A set
+/// that picks its nodes at random is limited to `max` nodes.
 void visit_sets(TestCase& test, NodeId max, const Visit& visit) {
   const scenario::Node* const written = test.find("cluster", "groups");
   if (written == nullptr) return;
@@ -93,8 +94,9 @@ void visit_sets(TestCase& test, NodeId max, const Visit& visit) {
 }
 
 /// Chooses the `count` nodes to keep, in this order of priority: the first node of each selector, then for
-/// each step one node that it does not affect, then the nodes of `[cluster.groups]`. Steps list their nodes
-/// explicitly, so those groups matter only if another key may refer to them.
+/// each step one node that it does not affect, then the first node of each named set in `[cluster.groups]`.
+/// Steps list their nodes explicitly, so those sets matter only if another key, such as `publish.writers`,
+/// may refer to them.
 std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::ProgramConfig& program) {
   Nodes wanted;
   Nodes others;

@@ -8,8 +8,8 @@ namespace {
 using Steps = RunShape::Steps;
 using Load = RunShape::Load;
 
-/// Returns one cycle of the shapes, in which each appears `weight` times, evenly spread (smooth weighted
-/// round robin).
+/// Returns one cycle of the shapes (templates for generated runs), in which each appears `weight` times,
+/// evenly spread (smooth weighted round robin).
 std::vector<const RunShape*> cycle_of(const SearchScale& scale, std::uint64_t RunShape::* weight) {
   std::int64_t total = 0;
   for (const RunShape& shape : scale.shapes) total += static_cast<std::int64_t>(shape.*weight);
@@ -167,8 +167,8 @@ const SearchScale& scale_of_servers() {
   return scale;
 }
 
-// A Maelstrom program is idle without client requests, so its runs are cheap enough for many nodes or many
-// writes.
+// A program that speaks Maelstrom's protocol is idle without client requests, so its runs are cheap enough
+// for many nodes or many writes.
 const SearchScale& scale_of_maelstrom() {
   static const SearchScale scale = {
       .shapes =

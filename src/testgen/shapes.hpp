@@ -38,17 +38,17 @@ struct OneIn {
 struct RunShape {
   enum class Steps : std::uint8_t {
     none,
-    /// A chain is a few steps around one node, each timed relative to the previous one. One step of each
-    /// chain rotates through the catalog.
+    /// A chain is a few steps that mostly target one node, the focus. Each is timed relative to the previous
+    /// one. One step of each chain, the lead, takes the generators of the `FaultCatalog` in turn.
     chains,
-    bursts,  ///< Many rounds, each with a few kinds of step. See deep_burst.hpp.
-    pairs,   ///< Each round has the next untried pair of simple steps: see pairs.hpp.
+    bursts,  ///< Many rounds, each with a burst: closely timed steps of a few kinds. See deep_burst.hpp.
+    pairs,   ///< Each round tests two basic steps, such as a pause and a kill, together. See pairs.hpp.
     /// One node is unreachable for far longer, or misses far more writes, than programs usually allow for.
     long_fault,
   };
   enum class Load : std::uint8_t {
-    /// Clients write until well after the last step, since a program without a disk need keep only those late
-    /// writes.
+    /// Clients write until well after the last step. A program without a disk may lose earlier writes in a
+    /// restart, so only those late writes can be checked.
     steady,
     /// A few writes, which end during or after the steps. A later write may repair a loss, or reveal it.
     few,
@@ -61,8 +61,8 @@ struct RunShape {
   std::uint64_t early_weight = weight;  ///< The weight during the first `SearchScale::early_runs` runs.
   Steps steps;
   Load load;
-  /// The chance that a run of servers waits in full at its end. Otherwise it ends as soon as its cluster has
-  /// converged.
+  /// The chance that a run of servers observes the cluster for the usual time after its faults. Otherwise it
+  /// ends as soon as its cluster has converged.
   OneIn full_ending = {1};
 
   // The size of the cluster.
@@ -91,8 +91,8 @@ struct RunShape {
   NumberRange writes = {};
 };
 
-/// Upper limits for generated runs. A search moves to the next lap after a fixed number of runs, and later
-/// laps allow longer faults, more writes or more nodes.
+/// One set of upper limits for generated runs, called a lap. A search moves to the next lap after a constant
+/// number of runs, and later laps allow longer faults, more writes or more nodes.
 struct SearchLap {
   Duration fault;
   Duration recovery_period;
@@ -116,9 +116,10 @@ struct SearchScale {
   Duration pause_before = 0;
   Duration pause_after = 0;
   Duration short_part;  ///< A short round divides `SearchLap::fault` by this.
-  Duration start_part;  ///< Chains begin within the round's maximum step duration divided by this.
-  /// The chance that a chain with a kill is compressed into the busy start of the run. Only a busy node can
-  /// be killed between acknowledging a write and storing it.
+  /// A chain begins within the first 1/`start_part` of the round's maximum step duration.
+  Duration start_part;
+  /// The chance that a chain with a kill gets short steps, so that it falls within the start of the run, when
+  /// clients write. Only a busy node can be killed between acknowledging a write and storing it.
   OneIn quick_kills = {};
 
   std::vector<std::string_view> topologies = {};  ///< The topologies to choose from. "" keeps the default.
@@ -139,12 +140,15 @@ ShapeTurn turn_of(const SearchScale& scale, std::uint64_t number_of_run);
 /// The probabilities and weights that all shapes share. Each `OneIn` is the chance of what its comment
 /// describes.
 struct SharedOdds {
-  std::uint64_t gentle_runs = 6;  ///< The first runs, this many, omit the steps that crash many programs.
+  /// This many runs at the start of a search omit the steps that crash many programs.
+  std::uint64_t gentle_runs = 6;
   std::vector<DurationModel> latencies;
 
   OneIn side_services = {4};  ///< A run's steps also target nodes that are not cluster members.
   OneIn step_at_rest = {2};   ///< A run ends with an operator action whose completion time is checked.
-  NumberRange steps_at_rest = {1, 4};  ///< The number of such actions in a row, if they set the key `calm`.
+  /// The number of such actions in a row. Only an action whose key `calm` says how long to wait before it can
+  /// follow another.
+  NumberRange steps_at_rest = {1, 4};
 
   // For any step.
   OneIn one_end = {3};      ///< A fault on messages is restricted to one sender, or to one receiver.
@@ -155,7 +159,7 @@ struct SharedOdds {
       2};  ///< A generator is included in the subset from which a run picks the non-lead steps of its chains.
   OneIn short_step = {3};
   OneIn short_after_join = {8};
-  OneIn cut_after_join = {2};  ///< A step that follows a join cuts the joiner off from others.
+  OneIn cut_after_join = {2};  ///< A step that follows a join cuts the new node off from others.
   OneIn other_node = {4};      ///< A step targets a random node instead of the chain's focus node.
   OneIn aims_at_write = {2};
   /// A chain that is aimed at a write begins just before it, instead of while it spreads.
@@ -212,7 +216,8 @@ struct SharedOdds {
   Duration max_pairs = 4;  ///< The maximum number of pairs in one run.
   /// The maximum length of a step, as a multiple of the failure detection time.
   Duration detections_of_pair = 3;
-  /// The average factor by which a less promising pair is moved back in the order.
+  /// Pairs are tested in a shuffled order. The position of a pair that is less likely to find a bug is
+  /// multiplied by this.
   std::uint64_t delay_of_pair = 3;
 
   // For the load of Maelstrom programs.

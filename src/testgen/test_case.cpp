@@ -120,8 +120,8 @@ const scenario::Node* TestCase::find(const std::string& section, std::string_vie
   return member == nullptr ? nullptr : &member->node;
 }
 
-/// A group can disable an inherited knob by setting it to `false`. Such an entry has no choices, and is
-/// skipped.
+/// A `[[nodes.group]]` can disable a knob that it inherits from `[nodes]` by setting it to `false`. That knob
+/// has no choices, and is skipped.
 std::vector<Knob> TestCase::knobs() const {
   std::vector<Knob> all;
   const auto add = [&](const scenario::Node& owner, std::optional<std::size_t> group) {

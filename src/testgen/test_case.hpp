@@ -21,12 +21,12 @@ inline constexpr DurationModel kFastLinks = {.low = kMillisecond, .high = 5 * kM
 struct Knob {
   std::string name;
   scenario::Array choices;  ///< The possible values. The first is the default.
-  /// The index of the node group that declares the knob. Empty if it applies to all nodes.
+  /// The index of the `[[nodes.group]]` that declares the knob. Empty if it applies to all nodes.
   std::optional<std::size_t> group = {};
 };
 
-/// A pair of steps that a test case contains: its index in `FaultCatalog::pairs`, and the names of the two
-/// steps.
+/// Two steps that a test case has in order to test their combination: the index of that combination in
+/// `FaultCatalog::pairs`, and the names of the two steps.
 struct DrawnPair {
   std::size_t place;
   std::string first;
@@ -51,8 +51,9 @@ struct TestCase {
 
   scenario::Table rest = {};        ///< All other keys of the scenario file.
   Tick warmup = 0;                  ///< A copy of `run.warmup` in `rest`.
-  const RunShape* shape = nullptr;  ///< The shape from which a search generated it, or null.
-  /// Whether a search waits in full at the end of this run. The saved file always does.
+  const RunShape* shape = nullptr;  ///< The template from which a search generated it, or null.
+  /// If false, a search may end this run as soon as the cluster has converged. A run of the saved file never
+  /// ends early in that way.
   bool has_full_ending = true;
   std::vector<DrawnPair> pairs = {};
 

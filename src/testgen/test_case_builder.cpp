@@ -30,7 +30,8 @@ TestStep TestCaseBuilder::narrowed(const StepGenerator& generator, const faults:
                                    const faults::GeneratorContext& context, Duration at) {
   TestStep step = generator.step(random, context, at);
   std::vector<NodeId> order = context.order(random.of("link"));
-  // If the generator has set one end already, that end is the focus node, which is first in `order`.
+  // If the generator has already restricted the sender or the receiver, it has used the step's main target,
+  // which is first in `order`. Skip that node.
   std::size_t used = step.from != scenario::Selector() || step.to != scenario::Selector() ? 1 : 0;
   for (const auto end : generator.ends)
     if (used < order.size() && odds().one_end.occurs(random, end == &scenario::Fault::from ? "from" : "to"))

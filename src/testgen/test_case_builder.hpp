@@ -40,8 +40,8 @@ struct TestCaseBuilder {
   static TestStep narrowed(const StepGenerator& generator, const faults::RandomSource& random,
                            const faults::GeneratorContext& context, Duration at);
 
-  /// Appends a step, and marks it optional, since a generated step may find nothing to hit. A repeated name
-  /// gets a number as its suffix.
+  /// Appends a step with `is_optional` set, so that the run can pass even if the step hits nothing, as a
+  /// random one may. A repeated name gets a number as its suffix.
   void add(TestStep step);
 };
 

@@ -45,7 +45,8 @@ void Thresholds::narrow(Threshold& bounds, std::vector<std::int64_t> values, con
   }
 }
 
-/// Finds and records one threshold: tries `values`, and then bisects. All values are multiples of `unit`.
+/// Finds and records the threshold of one quantity, between its largest passing and its smallest failing
+/// value. It tries `values`, and then bisects. All values are multiples of `unit`.
 void Thresholds::find(Threshold bounds, const std::vector<std::int64_t>& values, std::int64_t unit,
                       const Change& change) {
   if (candidates_.oracle().is_spent()) return;
@@ -122,8 +123,9 @@ void Thresholds::find_recovery_period() {
   candidates_.restore(before);
 }
 
-/// Tries distinct increments, with which a counter's wrong sum shows which additions are missing. For other
-/// workloads the key is invalid, so the candidate does not run.
+/// For a counter workload, tries giving each write a different increment, so that a wrong sum shows which
+/// additions are missing. For other workloads the key `clients.deltas` is invalid, so the test case does not
+/// run.
 void Thresholds::make_deltas_distinct() {
   const TestCase distinct = TestCase(test_).set_text("clients", "deltas", "distinct");
   if (test_.versions <= 50 && candidates_.take(distinct) == Oracle::Result::passes)

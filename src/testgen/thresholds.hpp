@@ -26,8 +26,8 @@ class Thresholds {
   void try_defaults();
   void make_deltas_distinct();
 
-  /// Measures the thresholds again after the test case has changed, and discards those that no longer match
-  /// it.
+  /// Measures the thresholds (the smallest failing value of each quantity) again after the test case has
+  /// changed, and discards those that no longer match it.
   void find_again();
 
   const std::vector<Threshold>& found() const { return found_; }
