@@ -128,7 +128,7 @@ class BugReport {
                                                 : " to " + format_duration(latency.high),
                     quoted_block(commands));
     if (!scenario_.programs.server || run_log_.starts.empty()) return text;
-    // Each file is shown once per group of nodes.
+    // Nodes of one `[[nodes.group]]` share their configuration, so each file is shown for only one of them.
     std::set<std::pair<const scenario::Server*, std::string>> shown;
     for (const RunLog::Start& start : run_log_.starts)
       for (const auto& [name, content] : start.files)

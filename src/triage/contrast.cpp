@@ -102,9 +102,9 @@ struct Surplus {
   std::size_t more = 0;  // The number of further such events that are omitted.
 };
 
-/// Adds to `found` the events in `own` beyond the number that `other` has up to `end`. Both lists hold one
-/// kind of event. A frequent kind counts as a difference only if it is at least three times as frequent in
-/// `own`.
+/// `own` and `other` hold the occurrences of one kind of event in the two runs. If `own` has more of them up
+/// to the time `end`, adds the extra ones to `found`. A frequent kind counts as a difference only if it is at
+/// least three times as frequent in `own`.
 void add_surplus(const std::vector<const RawEvent*>& own, const std::vector<const RawEvent*>& other, Tick end,
                  char sign, std::vector<Surplus>& found) {
   const auto count = [end](const std::vector<const RawEvent*>& all) {

@@ -28,13 +28,14 @@ class Contrast {
   /// Considers the time from `since` to `until`. `failing` must outlive this object.
   Contrast(const metrics::RunLog& failing, Tick since, Tick until);
 
-  /// Returns the node's events that only one of the two runs has, except for the startup banner. Each kind of
-  /// line appears at most three times. Only the first twelve connection events appear, since a restart causes
-  /// enough of them to bury the log.
+  /// Returns the node's events that only one of the two runs has, except for the lines that every node logs
+  /// at startup. Of lines that differ only in numbers, ids and times, at most three appear. Only the first
+  /// twelve connection events appear, since a restart causes enough of them to bury the log.
   std::vector<LogEvent> differences(const PassingRun& passing, NodeId node);
 
-  /// Returns the node's last lines, with at most three of each kind. If the node started in the considered
-  /// time, the result also has its last start and the first lines after it.
+  /// Returns the node's last lines, with at most three that differ only in numbers, ids and times. If the
+  /// node started between `since` and `until`, the result also has its last start and the first lines after
+  /// it.
   std::vector<LogEvent> last_lines(NodeId node);
 
   /// Whether the node started in the considered time, after the cluster had formed.

@@ -7,8 +7,8 @@
 namespace hearsay::triage {
 namespace {
 
-/// Adds keys to `test` that cancel the faults, network groups and run times which it would otherwise inherit
-/// from the description. `try` ignores those too.
+/// Adds keys to `test` that cancel what it would otherwise inherit from the description: the faults, the
+/// `[[network.group]]` tables, and `run.warmup`, `run.settle` and `run.length`. `try` ignores those keys too.
 void overrule_scenario_of(const testgen::TestCase& description, testgen::TestCase& test) {
   const auto is_inherited = [&](const char* section, const char* key) {
     return description.find(section, key) != nullptr && test.find(section, key) == nullptr;
@@ -26,8 +26,8 @@ std::string keys_beyond(const scenario::Scenario& description, testgen::TestCase
   if (command == description.programs.command) file.erase("nodes", "command");
   if (scenario::has_containers(description.programs)) {
     for (const char* key : {"image", "secrets", "date", "build"}) file.erase("nodes", key);
-    // If the description has no groups, any group belongs to the test and must stay: it holds the nodes that
-    // run an old release.
+    // The description supplies its own `[[nodes.group]]` tables. If it has none, such a table was added by
+    // the test and must stay: it selects the nodes that run an old release.
     if (!description.programs.groups.empty()) file.erase("nodes", "group");
   }
   file.erase("", "known").erase("", "search");

@@ -27,8 +27,8 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
 }
 
 /// Returns the report's last section, which has a `[[known]]` entry for `signature` (unless it is empty) and
-/// for each other new bug in `of_run`. A signature that names only a symptom gets the same kinds of fault as
-/// `signature`.
+/// for each other new bug in `of_run`. If another bug's signature names only a symptom, such as a lost write,
+/// its entry is limited to the kinds of fault that `signature` names.
 std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run) {
   std::string entries;
   const auto add = [&](const std::string& each) {

@@ -35,7 +35,7 @@ class FailureTimeline final : public metrics::EventSink {
 
  private:
   std::vector<metrics::Event> events_;
-  // For each write to a map: its key, and whether it is a delete.
+  // For each write of a key-value workload: its key, and whether it is a delete.
   std::map<Version, std::pair<std::uint32_t, bool>> keys_;
   bool is_complete_ = true;
 };

@@ -54,8 +54,9 @@ void LineKinds::scan(std::string_view line) {
   }
 }
 
-/// `checks::masked` is expensive, so it runs once per normalized line, and for at most `kMaxMasked` of them.
-/// Each further normalized line counts as a distinct message.
+/// `checks::masked` removes the variable parts that `scan` has left in a line. It is expensive, so it runs
+/// once per normalized line, and for at most `kMaxMasked` of them. Each further normalized line counts as a
+/// distinct message.
 LineKind LineKinds::of(std::string_view line) {
   constexpr std::size_t kMaxMasked = 2'000;
   constexpr std::size_t kMaxRead = 2'000;

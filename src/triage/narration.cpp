@@ -27,7 +27,8 @@ bool is_hit_by_fault(const Event& sent) {
   return sent.fault != kNoFault || (sent.marks & (kCut | kCorrupted | kHeldBack)) != 0;
 }
 
-/// The grouping key of events: those with equal keys share a passage.
+/// The grouping key of events. Those with equal keys form a passage, which the timeline tells in one
+/// sentence.
 struct PassageKey {
   Event::Kind kind;
   EventWeight weight;
@@ -110,7 +111,8 @@ class Narration {
     if ((sent.marks & kCut) != 0) return "its connection breaks";
     if ((sent.marks & kCorrupted) != 0) return "it is corrupted";
     if ((sent.marks & kHeldBack) != 0) return "the network holds it back";
-    // A server receives packets before it is reported up, so the check below would be wrong.
+    // For a packet, skip the test below of whether the receiver was down. A server already receives packets
+    // before it is ready, and only then is its `up` event recorded.
     if (sent.is_packet) return "";
     bool is_down = false;
     // A node that goes down at the instant of arrival still counts as up: it may have crashed on this
@@ -129,14 +131,15 @@ class Narration {
   }
 
   /// Rates an event's importance for the timeline. Hearsay cannot recognize versions in every message. If it
-  /// saw no message carry the version to the node, then any faulted message to the node may have carried it,
-  /// and is essential.
+  /// saw no message carry `version_` to `node_`, then any message to that node which a fault hit may have
+  /// carried it, and is essential.
   EventWeight weight_of(const Event& event, bool is_hit) const {
     if (is_write(event)) return carries_version(event) ? EventWeight::essential : EventWeight::cause;
     if (is_window(event)) return EventWeight::essential;
     if (event.connection.is_event() || is_view_change(event))
       return event.from == node_ || event.to == node_ ? EventWeight::cause : EventWeight::context;
-    // A server went down or was changed, which is a step of the test.
+    // A server went down, or an operator changed it. Such an event is one of the test's steps, so it is
+    // always shown.
     if (!is_send(event) && event.kind != Event::Kind::up && scenario_.programs.server)
       return EventWeight::essential;
     if (!is_send(event))
@@ -151,10 +154,11 @@ class Narration {
     return carries_version(event) || is_near ? EventWeight::context : EventWeight::none;
   }
 
-  /// Returns the key by which `event` is grouped into a passage. Events with different values of `period`
-  /// normally stay apart. Exceptions: unrelated writes share a passage if there are many, and so do a node's
-  /// view changes within one millisecond. If `is_coarse`, so do a node's restarts, and all essential messages
-  /// to it with the same fate.
+  /// Returns the key by which `event` is grouped into a passage. The caller uses `period` to keep events
+  /// apart: those with different values normally get different passages. Exceptions: writes other than the
+  /// followed one share a passage if there are many, and so do a node's changes of its membership view within
+  /// one millisecond. If `is_coarse`, so do a node's restarts, and all essential messages to it with the same
+  /// `fate`.
   PassageKey passage_key_of(const Event& event, std::size_t period, bool is_coarse) const {
     constexpr std::size_t kMaxWrites = 5;
     const std::string fate = is_send(event) ? fate_of(event) : "";
@@ -270,7 +274,7 @@ class Narration {
   const scenario::Scenario& scenario_;
   const std::vector<Event>& events_;
   Version version_;             // The finding's version, or 0 if it has none.
-  std::uint32_t key_ = 0;       // For a map: the key that `version_` writes.
+  std::uint32_t key_ = 0;       // For a key-value workload: the key that `version_` writes.
   NodeId node_;                 // The node to follow, or `kInitiator` if there is none.
   NodeId writer_ = kInitiator;  // The node that received `version_` from a client.
   Tick written_ = kNever;

@@ -37,18 +37,20 @@ struct TimelinePassage {
   bool has_same_versions = true;
 };
 
-/// Words the timeline that follows one version, or none if the version is 0.
+/// Puts into words the timeline that traces how one version spread. If the version is 0, the timeline is not
+/// about any version.
 class TimelineWording {
  public:
-  /// For a map, `key` is the key that `version` writes.
+  /// For a key-value workload, `key` is the key that `version` writes.
   TimelineWording(const scenario::Scenario& scenario, Version version, std::uint32_t key)
       : scenario_(scenario), version_(version), key_(key) {}
 
-  /// Whether the event carries the followed version. For a map, any write to the same key counts.
+  /// Whether the event carries the traced version. For a key-value workload, any write to the same key
+  /// counts.
   bool carries_version(const metrics::Event& event) const;
 
-  /// Describes the start of a fault. A fault with a trigger gets its nodes only at run time, so its text
-  /// comes from the event.
+  /// Describes the start of a fault. A fault that waits for a trigger, such as a log line, gets its nodes
+  /// only at run time, so its text comes from the event.
   std::string words_of_window(const metrics::Event& event) const;
 
   /// Returns the passage's time and sentence, wrapped into lines.

@@ -21,9 +21,9 @@ struct PassingRun {
 };
 
 /// Returns a run that has the same writes at the same times as the failing one, and no failure at all. It
-/// first shortens a step to the length that passed in `thresholds`, and then removes each single step. If
-/// none of these runs passes, it removes all steps, and restores as many as it can. Once the budget `work` is
-/// spent, it tries only the fault-free run. `outcome` must have a run log.
+/// first shortens a step to a length at which shrinking saw the run pass (from `thresholds`), and then
+/// removes each single step. If none of these runs passes, it removes all steps, and restores as many as it
+/// can. Once the budget `work` is spent, it tries only the fault-free run. `outcome` must have a run log.
 std::optional<PassingRun> nearest_passing(runner::Runner& runner, const scenario::Scenario& failing,
                                           const metrics::Outcome& outcome, const verdict::Failure& failure,
                                           const std::vector<testgen::Threshold>& thresholds,

@@ -38,8 +38,8 @@ void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug
       test.expectations.push_back(each);
 }
 
-/// Adds the expectations that make `test` fail if `bug` returns, and relaxes the limits that a fixed program
-/// may exceed.
+/// Adds the expectations that make `test` fail if `bug` returns, and relaxes the limits that the program may
+/// exceed once the bug is repaired.
 void guard(const GuardedBug& bug, const scenario::Scenario& failure, testgen::TestCase& test) {
   constexpr Duration kMaxWaitOfTry = 5 * kMinute;
   for (scenario::Expectation& each : test.expectations)
@@ -53,7 +53,8 @@ void guard(const GuardedBug& bug, const scenario::Scenario& failure, testgen::Te
       std::ranges::none_of(test.expectations, [own](const auto& each) { return each.condition.spec == own; }))
     test.expectations.push_back(scenario::expectation_of_none(*own));
   test.budget.reset();
-  // Once the crash is fixed, the program may need a long time to recover from the lengthened faults.
+  // The test's runs lengthen the faults. Once the program no longer crashes, it may need a long time to
+  // recover from them.
   if (failure.programs.server && bug.shown && bug.shown->finding.exit)
     test.recovery_period = std::max(test.recovery_period.value_or(0), kMaxWaitOfTry);
 }
@@ -104,7 +105,8 @@ std::string unshrunk_test(const scenario::Scenario& original, const GuardedBug& 
 std::optional<ReproductionRate> reproduction_rate_of(runner::Runner& runner, const scenario::Scenario& test,
                                                      const std::string& signature,
                                                      runner::Listener& listener) {
-  // With this many hits, the test misses the bug in another build less than 1% of the time.
+  // If this many runs show the bug, a test with as many runs misses it in another build less than 1% of the
+  // time.
   constexpr std::uint32_t kEnough = 5;
   constexpr std::uint32_t kMaxRuns = 160;
   ReproductionRate found;

@@ -22,8 +22,8 @@ struct GuardedBug {
   /// The bug in the replay of the failure. Empty if the replay no longer shows it.
   std::optional<verdict::Failure> shown = {};
   std::vector<const scenario::MetricSpec*> evaluated = {};  ///< The metrics that the replay evaluated.
-  /// The length of the longest fault before shrinking, but at least a minute for servers, and a second
-  /// otherwise.
+  /// The length up to which the test's runs stretch their faults: that of the longest fault before shrinking,
+  /// but at least a minute for servers, and a second otherwise.
   Duration longest_fault = 0;
 };
 

@@ -219,7 +219,8 @@ std::string ReportExcerpts::lines() const {
   };
   std::string text =
       passing ? blocks_of(true, [&](NodeId node, bool) { return contrast.differences(*passing, node); }) : "";
-  // If there are differences to show, only the first node and the restarted nodes also show their last lines.
+  // If the report shows differences from a passing run, the last log lines are added only for the first node
+  // listed and for the nodes that restarted.
   const std::string context = blocks_of(false, [&](NodeId node, bool is_first) {
     return is_first || text.empty() || contrast.has_started(node) ? contrast.last_lines(node)
                                                                   : std::vector<LogEvent>();

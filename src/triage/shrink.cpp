@@ -21,8 +21,8 @@
 namespace hearsay::triage {
 namespace {
 
-/// The minimizer's oracle: runs candidates in parallel, and checks each for the target, the failure being
-/// shrunk.
+/// Runs the minimizer's candidates (smaller test cases) in parallel, and checks each for the target, the
+/// failure being shrunk.
 class Runs final : public testgen::Oracle, private runner::RunWatcher {
  public:
   /// All arguments except `target` must outlive this object.
@@ -40,8 +40,9 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     if (may_come_late && run({test}).front() != Result::fails) limits_.ending = scenario::RunEnding::full;
   }
 
-  /// Reruns the passing side of each threshold with a full ending, and clears `passes` unless that run passes
-  /// too.
+  /// Each threshold has a value of some quantity, such as a fault's length, at which a candidate passed. That
+  /// candidate may have ended too early to fail. Reruns it without the early end, and clears
+  /// `Threshold::passes` unless that run passes too.
   void confirm(std::vector<testgen::Threshold>& thresholds) {
     if (std::exchange(limits_.ending, scenario::RunEnding::full) == scenario::RunEnding::full) return;
     std::vector<scenario::Scenario> scenarios;
@@ -171,8 +172,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   }
 
  private:
-  /// Whether `test` fails merely because its cluster is too small: without faults, its size shows the target,
-  /// but the original size does not.
+  /// Whether `test` fails merely because its cluster is too small: a fault-free cluster of its size shows the
+  /// target failure, but one of the original size does not.
   bool is_too_small(const testgen::TestCase& test) {
     const NodeId all = original_.cluster.nodes;
     return test.nodes < all && !original_.faults.empty() && target_.may_recover() && !target_.is_loss &&
@@ -255,8 +256,9 @@ testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metric
   return shorter != busy && fails(shorter) ? shorter : test;
 }
 
-/// Returns how long the target must persist in candidates on the next attempt, after the cluster has
-/// recovered in the supposedly smallest run. `kNever` means the whole recovery period.
+/// Called if the cluster recovered in the final run of the shrunk scenario, which means that candidates were
+/// counted as failing too soon. Returns how long the target failure must persist in the candidates of the
+/// next attempt. `kNever` means the whole recovery period.
 Duration longer_persistence(Duration before, const verdict::Failure& target,
                             const metrics::RecoveryWaits& waits) {
   const auto recovered = waits.recovered_after.find(checks::stem_of(target.finding));

@@ -1,7 +1,7 @@
 #pragma once
 
 // Finds the smallest scenario that still fails, and describes its timeline. testgen/minimize.hpp chooses the
-// candidates, and this code runs and evaluates them.
+// candidates (smaller scenarios to try), and this code runs and evaluates them.
 
 #include <algorithm>
 #include <cstdint>
@@ -35,17 +35,20 @@ struct ShrinkResult {
   testgen::TestCase test = {};              ///< The smallest scenario as a test case.
   verdict::Failure failure = {};            ///< The failure, as the smallest run shows it.
   std::vector<verdict::Failure> bugs = {};  ///< All bugs of the smallest run.
-  /// The outcome of the smallest run, without its run log and `run_values`.
+  /// The outcome of the smallest run, without its run log and its per-run values of expectations (see
+  /// `bare_copy_of`).
   std::shared_ptr<const metrics::Outcome> outcome = {};
 
   // How severe the faults must be. Empty for built-in nodes.
   std::vector<testgen::Threshold> thresholds = {};
-  std::vector<testgen::TestStep> steps = {};  ///< The steps that remained when the thresholds were measured.
+  /// The steps that the scenario still had when `thresholds` were measured. Later passes may remove more.
+  std::vector<testgen::TestStep> steps = {};
 };
 
-/// How long a failure that was seen before must persist to count again, so that the run can end before its
-/// recovery period does. Applies unless runs have shown how soon the cluster recovers from that failure. As a
-/// result, the counts of `--keep-going` may include runs that were merely slow.
+/// A run need not wait its whole recovery period for a failure that an earlier run has shown. Once the
+/// failure has persisted this long, it counts, and the run can end. As a result, the counts of `--keep-going`
+/// may include runs that were merely slow. `min_persistence_after` applies instead if runs have shown how
+/// soon the cluster recovers from that failure.
 inline constexpr Duration kMinPersistence = 20 * kSecond;
 
 /// Replaces `kMinPersistence` for a failure from which a cluster has been seen to recover after
@@ -72,7 +75,8 @@ struct ShrinkHints {
   /// clear.
   std::set<std::string> seen = {};
 
-  /// Whether candidates use the short hang timeout even if the failure being shrunk is not a hang.
+  /// Whether candidates detect hangs with a shortened timeout (`RunLimits::has_short_hangs`) even if the
+  /// failure being shrunk is not a hang.
   bool has_short_hangs = false;
   /// Whether a healthy node exceeds the short hang timeout, so that no run may use it.
   bool computes_long = false;
@@ -82,7 +86,8 @@ struct ShrinkPlan {
   /// The work budget of all candidates. The final, smallest run is made even if it is spent.
   std::optional<std::uint64_t> max = {};
   std::uint32_t min_runs = 0;  ///< The number of candidates that run even if they exceed `max`.
-  bool keeps_nodes = false;    ///< Whether the cluster size stays fixed while thresholds are measured.
+  /// Whether the cluster size stays the same while the minimizer measures how severe the faults must be.
+  bool keeps_nodes = false;
 
   /// The signature of the failure to preserve. If empty, that of the first new failure.
   std::string signature = {};
@@ -116,8 +121,8 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
                                              const testgen::TestCase& test);
 
 /// Makes a scenario smaller for as long as it violates the same expectation with the same signature (see
-/// target.hpp). Returns nothing if the scenario does not fail, or after an interruption unless
-/// `plan.undisturbed` is set.
+/// target.hpp). Returns nothing if the scenario does not fail. It also returns nothing after an interruption,
+/// unless `plan.undisturbed` is set.
 std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                    runner::Listener& listener = runner::nobody(),
                                    const ShrinkPlan& plan = {});

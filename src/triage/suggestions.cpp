@@ -78,8 +78,9 @@ void more_of(const char* parameter, const Scenario& scenario, std::vector<Change
     all.push_back({fmt::format("{} {}", parameter, more->gossip.get<std::uint64_t>(parameter)), *more});
 }
 
-/// Adds a variant with twice the retransmissions. In `swim` these help against loss, whereas a greater fanout
-/// only uses up a version's sends sooner.
+/// Adds a variant with twice the value of `retransmit`. The protocol `swim` sends each version a limited
+/// number of times. Raising that limit helps against message loss, whereas a greater fanout only reaches it
+/// sooner.
 void more_sends(const Scenario& scenario, std::vector<Changed>& all) {
   if (!scenario.gossip.has("retransmit")) return;
   const std::uint64_t twice = 2 * scenario.gossip.get<std::uint64_t>("retransmit");
@@ -256,7 +257,7 @@ std::optional<Suggestion> enough_of(Runner& runner, const char* parameter, const
 
 }  // namespace
 
-/// If the initiator's fanout is the default, which equals that of the nodes, it increases too.
+/// Raising the nodes' `fanout` also raises the initiator's, unless the scenario sets `publish.fanout` itself.
 std::optional<Scenario> with_one_more(const char* parameter, const Scenario& scenario) {
   if (!scenario.gossip.has(parameter)) return {};
   const std::uint64_t more = scenario.gossip.get<std::uint64_t>(parameter) + 1;

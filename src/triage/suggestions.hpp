@@ -1,8 +1,8 @@
 #pragma once
 
 // Finds changes that would have saved the versions that a run lost. It repeats the run with one thing
-// changed, or without several faults. Each random number depends only on its key, so nothing else differs
-// between the runs.
+// changed, or without several faults. Each random number is computed from the seed and its purpose, not from
+// a shared sequence, so nothing else differs between the runs.
 
 #include <optional>
 #include <vector>
