@@ -53,8 +53,9 @@ class Alarms {
     if (!fails || expectation.severity != scenario::Severity::fail) return;
     if (!has_expectation(terms_.old_keys, text) && row_of_expectation(before_.held_bounds, text) == nullptr)
       metric.alarm = Reason::new_expectation;
-    // For a rate, the samples give a different figure than the verdict used. So the samples' figure must have
-    // fallen too.
+    // The expectation held before, and fails now. For a rate, `held` computes a different figure from the
+    // samples than the verdict used, so the two may disagree on unchanged runs. So also require that the rate
+    // in the samples has fallen.
     else if (held(before_, expectation) && !(expectation.condition.is_rate() && metric.now >= metric.before))
       metric.alarm = Reason::no_longer_holds;
   }
@@ -95,9 +96,10 @@ class Alarms {
     }
   }
 
-  /// Handles waived violations: violations of an invariant that a fault makes tolerable. A count of 0 is not
-  /// compared if it excludes some of them. A baseline that did not count waived violations may have had the
-  /// same ones, so they are not compared with it.
+  /// Handles waived violations: violations of an invariant that are tolerated because of a fault, and that
+  /// the metric `waived` counts. If a check's own count is 0 only because its violations were waived, that
+  /// count is not compared. A baseline without the metric `waived` may have had the same violations, so their
+  /// signatures are not compared with it.
   void note_waivers() {
     if (!now_.outcome.programs) return;
     for (ComparedMetric& metric : all_)
@@ -114,8 +116,9 @@ class Alarms {
     }
   }
 
-  /// Reports a traffic storm. A run that was ended by the storm has no other valid measurements, so only new
-  /// bugs keep their alarms. The message counts of the busiest old run and of the storm show its size.
+  /// Reports a traffic storm: a run that was ended because it sent many times as much as the old runs. Such a
+  /// run has no other valid measurements, so all alarms except those for new bugs are cleared. The message
+  /// metric gets the counts of the busiest old run and of the storm.
   void add_storm() {
     for (ComparedMetric& metric : all_) {
       if (metric.kind == Kind::signature && metric.name == checks::kTrafficStorm.name) {
@@ -131,9 +134,10 @@ class Alarms {
     }
   }
 
-  /// Raises an alarm for each metric that every old run measured and no new run has. There are two
-  /// exceptions. If old runs crashed, a time such as `detection` may have come from the crash, and vanishes
-  /// with its fix. And `not_refilled` can vanish merely because a node writes one new file.
+  /// Raises an alarm (a regression that needs no statistical test) for each metric that every old run
+  /// measured and no new run has. There are two exceptions. If old runs crashed, a time such as `detection`
+  /// may have come from the crash, and vanishes with its fix. And the metric `not_refilled`, which counts
+  /// restarted nodes that are missing their older data, can vanish merely because a node writes one new file.
   void add_vanished_metrics() {
     if (const ComparedMetric* const now = find(Kind::count, std::string(checks::kCrashes));
         // Every new run crashes. That explains the missing metrics, and fails the comparison anyway.

@@ -10,13 +10,13 @@
 
 namespace hearsay::regression {
 
-/// Sets the alarms of the metrics in `all`, and adds a metric for each expectation that has none yet.
-/// `samples` are those of `now`.
+/// Sets `ComparedMetric::alarm` where it applies in `all`, and appends a metric for each expectation that has
+/// none yet. `before` has the measurements of the old runs, and `samples` those of the new runs, `now`.
 void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now,
                 const ComparisonTerms& terms, std::vector<ComparedMetric>& all);
 
-/// Returns the traffic above which a new run under the same load counts as a traffic storm. Empty if old runs
-/// crashed or sent nothing.
+/// Returns the traffic above which a new run under the same load is ended, and reported as a traffic storm.
+/// Empty if old runs crashed or sent nothing.
 std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
                                                     const scenario::Scenario& scenario);
 

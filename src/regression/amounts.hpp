@@ -9,7 +9,8 @@
 
 namespace hearsay::regression {
 
-/// The factor from which a growth counts as outsized.
+/// A metric that has grown by this factor is "outsized": so much worse that a comparison needs less
+/// statistical evidence to suspect it.
 inline constexpr int kSeveralTimes = 3;
 
 template <typename Value>

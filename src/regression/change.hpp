@@ -30,9 +30,8 @@ enum class Reason : std::uint8_t {
   // For `Status::better` and `Status::worse`.
   significant,
 
-  // For `Status::tolerated`.
-  /// The phase of a slow timer explains it: the timer may fire inside a short measuring window, or outside
-  /// it.
+  // For `Status::tolerated`: the metric is worse, but a harmless cause explains that. `timer_phase` means
+  // that a slow timer may happen to fire inside a short measuring interval, or outside it.
   timer_phase,
   short_pause,
   slower_start,
@@ -43,19 +42,25 @@ enum class Reason : std::uint8_t {
   lost_before,  ///< The baseline lost so many versions that its percentile is infinite.
   crashes,      ///< All runs of one side crashed, and a crash distorts times and traffic.
   other_load,   ///< The nodes, the writes, the length of the load or the faults on nodes differ.
-  /// Servers send for as long as a run lasts, so packet metrics cover their traffic instead.
+  /// The message count of servers grows with the length of a run, so it is not compared. The metrics on
+  /// packets cover their traffic instead.
   counted_as_packets,
   ended_by_storm,
   waived,  ///< An invariant is violated but tolerated, and the metric `waived` counts that instead.
 
   // For `Status::undecided`.
   needs_runs,
-  inexact,  ///< Real-time lag or infrequent reads may explain the change, so more runs would not decide it.
+  /// A run that lagged in real time, or infrequent reads, may explain the change, so more runs would not
+  /// decide it.
+  inexact,
   cut_short,
   new_failure,
   no_longer_holds,
-  other_method,  ///< The metric has changed, but the old runs were measured by a different method.
-  same_program,  ///< The failure is on a node that runs the same program on both sides.
+  /// The metric has changed, but the old runs come from a Hearsay that measured by other rules.
+  other_method,
+  /// The failure is on a node that runs the same program in the old and the new runs, so it may be new
+  /// although the old runs have it too.
+  same_program,
 
   // For `Status::worse` without a statistical test of the scenario.
   new_bug,
@@ -93,7 +98,7 @@ enum class Strength : std::uint8_t {
 struct TestStatistics {
   Strength loss = Strength::none;
   Strength gain = Strength::none;
-  bool is_outsized = false;  ///< Whether the mean or the tail is several times worse.
+  bool is_outsized = false;  ///< Whether the mean, or the worst runs, are several times worse than before.
   /// The estimated runs needed to decide a loss that is not yet significant.
   std::uint64_t runs_to_decide = 0;
   /// Whether the size of the baseline limits the evidence, so that more new runs would not help.
@@ -111,7 +116,9 @@ struct TestStatistics {
 struct TrafficPart {
   std::string kind;  ///< For example "UDP port 7946", or a message type in quotes.
   checks::TrafficTime time;
-  double before;  ///< The old amount per second; `now` is the new one. NaN if the baseline does not have it.
+  /// The amount per second in the old runs, or NaN if the baseline does not have it. `now` is that of the new
+  /// runs.
+  double before;
   double now;
 };
 
@@ -148,10 +155,11 @@ struct Change {
   std::optional<TrafficPart> part = {};  ///< The part of the traffic that has changed most.
   /// For a changed time or count: the threshold at which the two sides differ most.
   std::optional<Tail> tail = {};
-  /// A bound that the old run with the first of `seeds` meets, and the new run does not. NaN if there is
-  /// none.
+  /// A bound that shows the regression with one seed, `seeds.front()`: the old run with that seed meets it,
+  /// and the new run does not. NaN if there is none.
   double bound = NAN;
-  double in_worst_run = NAN;  ///< For a time or count: the new value with the first of `seeds`.
+  /// For a time or count: its value in the new run with the seed `seeds.front()`.
+  double in_worst_run = NAN;
   std::uint64_t first_seed = 0;
   /// For a signature: the seeds of all new runs that have it.
   std::vector<std::uint64_t> failing_seeds = {};

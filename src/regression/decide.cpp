@@ -46,7 +46,8 @@ Samples with_masked_signatures(Samples stored, const metrics::Outcome& now) {
 /// A metric, with the results of its statistical tests.
 struct TestedMetric {
   ComparedMetric metric;
-  /// If `tolerance` is set, these are the statistics without the tolerated cause.
+  /// If `tolerance` is set, a harmless cause, such as a slower start, explains part of the change, and these
+  /// are the statistics without that part.
   TestStatistics statistics = {};
   std::optional<Reason> tolerance = {};
 };
@@ -117,8 +118,8 @@ class MetricTester {
     return statistics;
   }
 
-  /// Tests a metric again without the contribution of its harmless cause, and keeps that result if it is less
-  /// severe.
+  /// If a harmless cause, such as a slower start, contributes to the metric, tests the values without that
+  /// contribution (`ComparedMetric::net`), and keeps that result if it is less severe.
   void apply_tolerance(TestedMetric& own) const {
     if (!own.metric.net) return;
     ComparedMetric net = own.metric;
@@ -134,8 +135,9 @@ class MetricTester {
 
   NodeKind nodes_;
   double error_;
-  // Whether the new runs repeat the first old ones exactly. Those may be faster than the whole baseline by
-  // chance, which is no gain.
+  // Whether the new runs have exactly the maximum latencies of the first old runs, as with an unchanged
+  // program. Those runs may be faster than the whole baseline by chance, which must not count as an
+  // improvement.
   bool repeats_latencies_;
   UnpairedTest unpaired_;
 };
@@ -293,13 +295,15 @@ std::vector<Change> compare(const Samples& stored, const NewRuns& now, const Com
   std::vector<Change> all;
   all.reserve(seen.size());
   for (std::size_t i = 0; i < seen.size(); ++i) {
-    // Without real-time lag, traffic is exact. Infrequent reads blur only latencies, and do so on both sides
+    // Traffic is measured exactly unless a run lagged in real time, so it needs no best and worst case. The
+    // other source of uncertainty, infrequent reads, blurs only latencies, and does so in old and new runs
     // alike.
     const Range range = seen[i].metric.is_traffic() && !now.outcome.lag
                             ? Range{seen[i].statistics, seen[i].statistics}
                             : Range{best[i].statistics, worst[i].statistics};
     all.push_back(change_of(seen[i], range, terms, now.outcome.seed));
-    // The live clock's slack may change the status, but the reported value must be the measured one.
+    // `seen` has been corrected for the timing error of a live run (`slack`). That correction may change the
+    // status, but the reported value must be the measured one.
     if (seen[i].metric.is_fraction()) all.back().now = plain[i].metric.now;
     all.back().is_of_program = nodes != NodeKind::built_in;
   }

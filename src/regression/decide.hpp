@@ -20,25 +20,30 @@ struct NewRuns {
 };
 
 struct ComparisonTerms {
-  /// The false-alarm probability of one test: the command's total, divided into parts. See `parts_of_error`.
+  /// The probability that one statistical test reports a false regression: the command's total
+  /// (`kFalseAlarm`), divided among its tests. See `parts_of_error`.
   double error;
   Keys old_keys = {};
   bool needs_same_metrics = false;  ///< Whether the new runs must measure each metric that the old ones did.
-  /// Whether the runs stopped early. A hint of a regression is then undecided, instead of a pass.
+  /// Whether the runs stopped early. Weak evidence of a regression then makes the metric undecided, instead
+  /// of passing.
   bool is_cut_short = false;
-  /// The nodes that run the new program on both sides, so that their failures may be new even if the old side
-  /// has them.
+  /// The nodes that run the new program in the old runs too. A failure on such a node may be new even if the
+  /// old runs have it.
   std::set<NodeId> unchanged_nodes = {};
   std::set<std::string> new_in_suite = {};  ///< The signatures that `new_failures_of_suite` has proved new.
   /// Whether the old runs were measured by a different method, so that Hearsay itself may cause any change.
   bool has_other_method = false;
-  std::size_t stops_before = 0;  ///< See the constructor of `UnpairedTest`.
+  /// The planned number of runs, if the comparison may stop with fewer when nothing looks worse. Otherwise 0.
+  /// See `UnpairedTest`.
+  std::size_t stops_before = 0;
 };
 
 /// Returns one change for each metric of either side.
 std::vector<Change> compare(const Samples& stored, const NewRuns& now, const ComparisonTerms& terms);
 
-/// Applies only the statistical tests, without alarms, to exact samples of servers. The study that measures
+/// Like `compare`, but only with the statistical tests, and without the rules of alarms.hpp, such as that a
+/// new crash is a regression. The samples must be from servers, and have exact times. The study that measures
 /// the tests' error rates uses this.
 std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error,
                                     std::size_t stops_before = 0);

@@ -149,7 +149,7 @@ class MetricList {
   }
 
   /// Adds the latency percentiles and the maximum latency. Even healthy gossip has some slow commits, so the
-  /// maximum gets a wide margin unless a percentile has risen too.
+  /// maximum must grow `kSeveralTimes` times to count as worse, unless a percentile has risen too.
   void add_latencies() {
     bool has_risen = false;
     for (const auto& [name, share] : kLatencyPercentiles) {
@@ -205,8 +205,8 @@ class MetricList {
            row_in(now_.named, checks::kNotRefilled) == nullptr;
   }
 
-  /// Sets `metric.net`, the values without a harmless cause. If a baseline has no net values, its gross
-  /// values are used, which are at least as large.
+  /// Sets `metric.net`: the metric's values without the part that a harmless cause explains, such as a slower
+  /// start. If a baseline has not stored such values, its plain values are used, which are at least as large.
   void add_net_values(ComparedMetric& metric) const {
     const checks::MetricSpec& spec = *metric.of_check;
     const auto net_of = [&](RunValues gross, const Samples& side) {
@@ -229,8 +229,10 @@ class MetricList {
     return all.empty() ? NAN : upper_median(all);
   }
 
-  /// Returns the margin for the startup time `start`. Startup matters only as part of a recovery, so it may
-  /// grow by as much as the longest time that includes it may. That time counts as at least one second.
+  /// Returns the factor by which the startup time, `start` in the old runs, may grow without being a
+  /// regression. Startup matters only as part of a longer time, such as a node's recovery. So it may grow by
+  /// the same absolute amount as the longest metric that includes it. That metric counts as at least one
+  /// second.
   double margin_of_start(double start) const {
     double whole = std::max<double>(start, kSecond);
     for (const checks::MetricSpec* spec : checks::metric_specs())

@@ -21,7 +21,8 @@ struct ComparedMetric {
   struct Percentile {
     double tail;  ///< The fraction of versions above the percentile: 0.1 for p90.
     std::uint64_t versions;
-    /// For each new run: the fraction of versions that do not beat the old percentile by the margin.
+    /// For each new run: the fraction of versions that did not commit clearly (by the factor `kTimeMargin`)
+    /// sooner than the old percentile.
     RunValues not_sooner;
     double far_later;  ///< The fraction of new versions that are several times later than the old percentile.
   };
@@ -39,8 +40,10 @@ struct ComparedMetric {
   double now = NAN;
   RunValues old_runs = {};
   RunValues new_runs = {};
-  RunValues unscaled_old_runs = {};  ///< For traffic: `old_runs` before long runs were scaled down.
-  double margin = 1;                 ///< The factor by which a time or count must grow to be a regression.
+  /// For traffic: the original `old_runs`. There, the traffic of a run that lasted longer than the median is
+  /// scaled down in proportion.
+  RunValues unscaled_old_runs = {};
+  double margin = 1;  ///< The factor by which a time or count must grow to be a regression.
   std::optional<Percentile> percentile = {};
   std::optional<Net> net = {};
   bool is_per_run = false;  ///< Whether each run either meets this bound or not, with no fraction between.
@@ -65,8 +68,8 @@ enum class NodeKind : std::uint8_t { built_in, programs, servers };
 std::vector<ComparedMetric> metrics_of(const Samples& before, const Samples& now, NodeKind nodes,
                                        bool has_same_node_faults);
 
-/// The count of good results in each run, and the count of a perfect run. `per_run` is null if the side has
-/// no data.
+/// The input for a fraction: the number of good results, such as committed versions, in each run, and that
+/// number in a perfect run. `per_run` is null if the old or new runs have no such data.
 struct Counts {
   const Samples::PerRun* per_run = nullptr;
   std::uint64_t max = 1;

@@ -10,9 +10,9 @@
 
 namespace hearsay::regression {
 
-/// Returns the part of the traffic that has grown most if `has_grown`, or else fallen most. If `before` has
-/// no breakdown, the largest part counts as the one that has grown most. `counted` is a
-/// `MetricSpec::counted`, such as "packets".
+/// Returns the kind of traffic and the phase whose amount has grown most if `has_grown`, or else fallen most.
+/// If `before` has no such breakdown, the largest amount in `now` counts as having grown most. `counted` is
+/// the unit, such as "packets" (see `MetricSpec::counted`).
 std::optional<TrafficPart> part_that_moved(const Samples& before, const Samples& now,
                                            std::string_view counted, bool has_grown);
 

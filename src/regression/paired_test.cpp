@@ -12,8 +12,8 @@ namespace {
 constexpr double kErrorOfHint = 0.01;
 constexpr double kTimesAsLikely = 100;
 
-// An outsized time or count gets a second test. This is that test's false-alarm probability, relative to the
-// first.
+// A time or count that has become several times worse ("outsized") gets a second test, in `weigh_sizes`. That
+// test may report a false regression with this fraction of the first test's probability.
 constexpr double kErrorOfSizes = 0.05;
 
 /// Whether a failure has become several times as frequent, and occurs in too many runs to be chance.
@@ -55,15 +55,17 @@ class PairedTest {
     return statistics_;
   }
 
-  /// Tests a latency percentile. Its change is outsized if the versions that are several times later than the
-  /// old percentile make up twice its tail (20% for p90).
+  /// Tests a latency percentile. The change is outsized if the percentile has grown `kSeveralTimes` times,
+  /// and enough versions are that late: twice the share that normally lies above the percentile, so 20% for
+  /// p90.
   TestStatistics of_percentile(const ComparedMetric::Percentile& percentile) {
     const Differences differences = weigh_loss([this](std::size_t run) { return gain_in(run); },
                                                metric_.now > kTimeMargin * metric_.before);
     if (metric_.now > kSeveralTimes * metric_.before &&
         percentile.far_later > 2 * percentile.tail - kRateMargin)
       note_outsized(differences, error_);
-    // The old percentile is an estimate from equally few runs, so a gain must be twice its margin of error.
+    // The old percentile is itself an estimate from equally few runs. So an improvement counts only if it is
+    // twice as large as the half-width of its confidence interval.
     const auto sooner = [&](std::size_t run) { return percentile.tail - percentile.not_sooner[run]; };
     const Differences gains = differences_by(sooner);
     if (const auto interval = gains.interval(); interval && 2 * interval->low > gains.mean())
@@ -71,7 +73,8 @@ class PairedTest {
     return statistics_;
   }
 
-  /// Tests a time or count with a sign test: a pair counts only if its runs differ by more than the margin.
+  /// Tests a time or count with a sign test: a pair of runs counts only if they differ by more than the
+  /// factor `ComparedMetric::margin`.
   TestStatistics of_amount() {
     const auto sign = [&](std::size_t run) {
       return by_factor(metric_.old_runs[run], metric_.new_runs[run], metric_.margin);

@@ -8,7 +8,8 @@
 namespace hearsay::regression {
 
 /// Tests one metric. If nothing changed, it reports a `significant` regression with probability at most
-/// `error`, and a `likely` one with at most 100 times that. An outsized change is always at least `likely`.
+/// `error`, and a `likely` one with at most 100 times that. A metric that has become several times worse is
+/// always at least `likely`.
 TestStatistics paired_test(const ComparedMetric& metric, double error);
 
 }  // namespace hearsay::regression

@@ -82,9 +82,10 @@ PerRun sent_by_run(const metrics::Outcome& outcome) {
   return row;
 }
 
-/// Adds the per-run values of a check's metric to `samples`. A time whose measurement was interrupted counts
-/// with its lower bound, and so does an infinite time in a run whose wait was shortened. A metric that has
-/// only interrupted measurements gets a row only if `is_needed`.
+/// Adds the per-run values of a check's metric to `samples.named`. For some times only a lower bound is
+/// known, and is used as the value: if the measurement was interrupted, or if the time is infinite in a run
+/// that waited less than the full recovery period. A metric that has only interrupted measurements is added
+/// only if `is_needed`.
 void add_row_of(const checks::MetricSpec& metric, const metrics::ProgramResult& programs, Samples& samples,
                 bool is_needed = false) {
   PerRun row(samples.runs(), kNotEvaluated);
@@ -108,7 +109,8 @@ void add_row_of(const checks::MetricSpec& metric, const metrics::ProgramResult& 
   if (lower_bounds > 0) samples.lower_bounds.emplace(metric.name, lower_bounds);
 }
 
-/// Adds a row for each part of the traffic. A run that does not have that part gets 0.
+/// Adds per-run values for each kind of traffic, such as one port, in each phase of the run. A run without
+/// that traffic gets 0.
 void add_traffic_parts(const metrics::ProgramResult& programs, Samples& samples) {
   for (std::size_t run = 0; run < std::min(samples.runs(), programs.stats.size()); ++run)
     for (const auto& [name, stats] : programs.stats[run])
@@ -147,8 +149,8 @@ std::map<std::string, std::uint64_t> count_signatures(const metrics::ProgramResu
   return counts;
 }
 
-/// Adds the row in `Samples::rates` for a bound on a rate, if it needs one. Fractions are rounded up, so that
-/// a rate exactly at its bound still meets it.
+/// Adds the per-run values for a bound on a rate to `Samples::rates`, unless other members of `Samples` cover
+/// that bound. Fractions are rounded up, so that a rate exactly at its bound still meets it.
 void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scenario,
               const metrics::Outcome& outcome, Samples& samples) {
   const verdict::RateGoal goal = verdict::goal_of(rate.condition);
@@ -192,8 +194,9 @@ Samples samples_without_percentiles(const scenario::Scenario& scenario, const me
   return samples;
 }
 
-/// Compensates for the live clock's timing error: raises each count in `now` towards that in `before`, but no
-/// higher than in `best`, the most favourable reading of the new runs.
+/// Compensates for the timing error of a live run, so that it does not look like a regression. Raises each
+/// count of good results in `now` towards that in `before`, but no higher than in `best`, which is the new
+/// runs with every uncertain time resolved in their favour.
 void compensate_for_slack(const Samples& before, const Samples& best, Samples& now) {
   const auto raise = [](const PerRun& was, const PerRun& max, PerRun& is) {
     for (std::size_t run = 0; run < std::min(was.size(), is.size()); ++run)

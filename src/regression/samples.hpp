@@ -1,6 +1,7 @@
 #pragma once
 
-// One side of a comparison: what each run of a scenario has measured. A baseline stores exactly this.
+// What each run of a scenario has measured, for one side of a comparison: the old runs or the new ones. A
+// baseline stores exactly this.
 
 #include <limits>
 #include <map>
@@ -34,12 +35,13 @@ inline constexpr std::uint64_t kFullRate = 1'000'000;
 struct Samples {
   using PerRun = std::vector<std::uint64_t>;  ///< One number for each run.
 
-  /// A latency percentile, and how many versions of each run committed within the old side's percentile (plus
-  /// the margin, on the new side).
+  /// One latency percentile. `latency` is this side's own value. `committed` counts the versions of each run
+  /// that committed within the old side's value, which the new side may exceed by the factor `kTimeMargin`.
   struct Pace {
     Duration latency = kNever;
     PerRun committed = {};
-    PerRun sooner = {};  ///< New side only: the commits that beat the old percentile by the margin.
+    /// New side only: the commits that were faster than the old percentile by the factor `kTimeMargin`.
+    PerRun sooner = {};
     /// New side only: the commits that are not several times later than the old percentile.
     PerRun near = {};
   };
@@ -59,9 +61,9 @@ struct Samples {
   /// For each expectation, keyed by `text_of`: 1 for each run in which it held.
   std::map<std::string, PerRun> held_bounds = {};
 
-  /// For each bound on a rate that the members above do not cover, keyed by `text_of`: the share of versions
-  /// that meet its condition, where `kFullRate` is 100%. A run without a version in the bound's phase has
-  /// `kNotEvaluated`.
+  /// For each bound on a rate that `committed` and `within` do not cover, keyed by `text_of`: the share of
+  /// each run's versions that meet its condition, where `kFullRate` is 100%. A run has `kNotEvaluated` if it
+  /// published no version in the period that the bound's key `during` names.
   std::map<std::string, PerRun> rates = {};
 
   /// The metrics of checks, by name. A time is in microseconds, or `kNever`. A run may have `kNotEvaluated`.
@@ -103,7 +105,7 @@ std::string text_of(const std::string& that, const std::string& during);
 /// Whether two expectations have the same text, apart from spaces.
 bool same_expectation(const std::string& one, const std::string& other);
 
-/// Returns the row whose key is the expectation `text`, ignoring spaces, or null.
+/// Returns the per-run values whose key is the expectation `text`, ignoring spaces, or null.
 const Samples::PerRun* row_of_expectation(const std::map<std::string, Samples::PerRun>& rows,
                                           const std::string& text);
 

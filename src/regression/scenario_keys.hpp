@@ -19,7 +19,8 @@ Keys rules_of(const scenario::Scenario& scenario);
 /// Whether the faults on nodes are the same as before, apart from their names.
 bool same_node_faults(const Keys& before, const scenario::Scenario& now);
 
-/// Returns the value of each key with `KeyRole::scale`, such as the number of nodes, including defaults.
+/// Returns the keys that must be equal for two results to be comparable at all (`KeyRole::scale`), such as
+/// the number of nodes, with their values or defaults.
 Keys scale_of(const scenario::Scenario& scenario);
 Keys scale_of(const std::string& world, NodeId nodes, const std::string& commit, std::uint64_t versions);
 

@@ -46,8 +46,8 @@ double variance_of_mean(const RunValues& values) {
   return squares == 0 ? 0 : squares / static_cast<double>(values.size() * (values.size() - 1));
 }
 
-/// Whether the metric has worsened by its margin. For traffic only the mean counts. For other times and
-/// counts, the mean, the median or the p90 suffices.
+/// Whether the metric has worsened by more than its margin, the smallest change that matters. For traffic
+/// only the mean counts. For other times and counts, the mean, the median or the p90 suffices.
 bool exceeds_margin(const ComparedMetric& metric, const RunValues& before, const RunValues& now) {
   if (metric.is_fraction()) return metric.now - metric.before <= -kRateMargin;
   if (metric.percentile) return metric.now > kTimeMargin * metric.before;
@@ -58,8 +58,9 @@ bool exceeds_margin(const ComparedMetric& metric, const RunValues& before, const
          has_grown(mean_of_runs<double>);
 }
 
-/// Rates the growth of the mean, in standard errors. Traffic must pass this test too, since the same total
-/// traffic in a different distribution can also have a low score.
+/// Rates the growth of the mean, in standard errors. A regression in traffic must show here too. The score
+/// (the smallest p-value, from `score_of`) can also be low if the same total traffic is merely distributed
+/// differently among the runs.
 Strength growth_of_mean(const RunValues& before, const RunValues& now) {
   const double growth = mean_of_runs(now) - mean_of_runs(before);
   const double error = std::sqrt(variance_of_mean(before) + variance_of_mean(now));
@@ -123,8 +124,9 @@ UnpairedTest::UnpairedTest(double error, std::size_t runs, std::size_t stops_bef
   base_hint_limit_ = std::max(0.2 * share, kScoreOfHint);
 }
 
-/// Returns the highest score that counts as a hint. If the runs may stop early, that is a score which would
-/// reach `kScoreOfHint` with the whole first stage and a full baseline, at the same effect size.
+/// Returns the highest score that counts as a hint, which is evidence enough for more runs. If the scenario
+/// may stop early, the limit is more lenient. It is then the score that the present `runs` give for an effect
+/// which would score `kScoreOfHint` with `kFirstRuns` old runs and all `stops_before_` new ones.
 double UnpairedTest::limit_of_hint(Runs runs) const {
   if (stops_before_ == 0) return base_hint_limit_;
   return std::max(base_hint_limit_, std::pow(kScoreOfHint, weight(runs.first, runs.second) /
@@ -149,9 +151,9 @@ Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunV
     return Strength::likely;
   if (score <= limit_of_hint({before.size(), now.size()})) return Strength::hint;
   if (stops_before_ == 0) return outliers * kRunsPerOutlier >= now.size() ? Strength::hint : Strength::none;
-  // With very few runs, a regression that affects half of them may show only once, so a smaller outlier
-  // counts as a hint. Such an outlier is common beside few old runs, so a single one keeps the scenario
-  // running only to the end of its first stage.
+  // With very few runs, a regression that affects half of them may show only once. So a new run that is
+  // merely 1.5 times the worst old one counts as a hint. Such a run is common by chance if there are few old
+  // runs, so a single one counts only until the scenario has made its planned `stops_before_` runs.
   constexpr double kTimesInFewRuns = 1.5;
   return count_outliers(before, now, margin, kTimesInFewRuns) * std::min(kRunsPerOutlier, stops_before_) >=
                  now.size()
@@ -160,9 +162,10 @@ Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunV
 }
 
 /// Whether more new runs are unlikely to change the status. Once there are twice as many new runs as old
-/// ones, the old ones cause most of the uncertainty. More new runs then help only if a limit lies between the
-/// present score and that of the new runs repeated four times, give or take 30% of the logarithm. A metric
-/// with an alarm is undecided anyway, so only the limit for `significant` matters to it.
+/// ones, the old ones cause most of the uncertainty. To predict what more new runs would give, this scores
+/// the present ones repeated four times. They help only if the limit for `significant` or `likely` lies
+/// between that score and the present one, give or take 30% of the logarithm. With `has_alarm`, a rule of
+/// alarms.hpp already makes the metric undecided, so only the limit for `significant` matters.
 bool UnpairedTest::needs_more_old_runs(const RunValues& before, const RunValues& now, double margin,
                                        bool has_alarm) const {
   constexpr double kLeeway = 1.3;
@@ -209,7 +212,8 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
                                      // Do not stop at a mere hint, since that would count as a pass.
                                      ((statistics.loss == Strength::likely || metric.alarm) &&
                                       needs_more_old_runs(before, now, margin, metric.alarm.has_value()));
-  // A signature has only one threshold, so its score is a true p-value, and needs no stricter limit.
+  // A signature's value in a run is 0 or 1, so there is only one threshold to try. Its score is then a true
+  // p-value, and `kScoreOfGain` suffices for `likely`.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
     statistics.gain =
         score <= likely_limit_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;

@@ -1,11 +1,12 @@
 #pragma once
 
-// The statistical test for programs. Any change to a program changes what a seed does, so the two sides are
-// treated as independent samples.
+// The statistical test for programs. Any change to a program changes what a seed does, so the old and the new
+// runs are treated as independent samples.
 //
-// Each value in the baseline is tried as a threshold. Fisher's exact test compares the old runs above the
-// threshold with the new runs that exceed it by the margin. The smallest of these p-values is the score. It
-// is not a false-alarm probability; `hearsay-study programs` measures the error rates that the limits on the
+// Each value in the baseline is tried as a threshold. Fisher's exact test compares the number of old runs
+// above the threshold with the number of new runs that exceed it by the metric's margin (the smallest factor
+// that matters). The smallest of these p-values is the score. Being a minimum, it is not itself the
+// probability of a false alarm. `hearsay-study programs` measures the error rates that the limits on the
 // score give.
 
 #include <algorithm>
@@ -19,11 +20,12 @@ namespace hearsay::regression {
 /// chance. `before` and `now` are the numbers of runs.
 double p_value(std::size_t bad_before, std::size_t before, std::size_t bad_now, std::size_t now);
 
-/// The shares of a command's false-alarm probability that each scenario of programs gets, however many
-/// metrics it has.
+/// A command's allowed probability of a false regression is divided into equal shares. A scenario that runs
+/// programs gets this many shares, however many metrics it has.
 inline constexpr std::size_t kPartsOfProgram = 10;
 
-/// The default runs per side in a comparison's first stage, and the maximum in its last.
+/// A comparison adds runs in stages. These are the default number of runs per side in the first stage, and
+/// the maximum after the last.
 inline constexpr std::uint32_t kFirstRuns = 50;
 inline constexpr std::uint32_t kMaxRuns = 200;
 
@@ -34,9 +36,9 @@ double score_of(RunValues before, RunValues now, double margin = 1);
 class UnpairedTest {
  public:
   /// `error` is one share of the command's false-alarm probability. Both sides have at least `runs` runs. If
-  /// `stops_before` is not 0, it is the planned size of the first stage, and a scenario without a hint of a
-  /// regression stops before that many runs. Weaker evidence then counts as a hint, since few runs can show
-  /// little.
+  /// `stops_before` is not 0, it is the planned size of the first stage, but a scenario stops with fewer runs
+  /// unless there is a hint (`Strength::hint`) of a regression. Weaker evidence then counts as a hint, since
+  /// few runs can show little.
   UnpairedTest(double error, std::size_t runs, std::size_t stops_before = 0);
 
   /// Tests one metric. An unchanged program repeats the old runs exactly, and always passes.
@@ -60,14 +62,15 @@ class UnpairedTest {
   double significant_limit_;
   /// The highest score that is `likely`.
   double likely_limit_;
-  /// The highest p-value of the outliers that is `likely`.
+  /// The highest p-value that is `likely` for the number of outliers: new runs that are several times worse
+  /// than the worst old run.
   double likely_outlier_limit_;
   /// The highest score that is a `hint`.
   double base_hint_limit_;
 };
 
-/// Returns the runs per build with which a comparison of two builds begins. `first` is the scenario's
-/// `first_runs`.
+/// Returns the runs per build with which a comparison of two builds begins. `first` is the scenario's planned
+/// number of runs (`run.first_runs`).
 inline std::uint32_t few_runs(std::uint32_t first) { return std::min(first, std::max(first / 3, 2U)); }
 
 /// Returns the total runs of the next stage, for a scenario that still hints at a regression after `runs`.
