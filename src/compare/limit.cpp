@@ -220,7 +220,8 @@ class LimitSearch {
   bool measure_around_turn(std::size_t low, std::size_t high) {
     const std::size_t from = stride_of(low);
     const std::size_t to = stride_of(high);
-    const double stride = turn(low, high) * static_cast<double>(strides_) / static_cast<double>(last_);
+    const double stride =
+        estimated_crossing(low, high) * static_cast<double>(strides_) / static_cast<double>(last_);
     const double start = std::round(stride - static_cast<double>(near_) / 2);
     const auto begin = static_cast<std::size_t>(
         std::clamp(start, static_cast<double>(from), static_cast<double>(to - near_)));
@@ -237,7 +238,7 @@ class LimitSearch {
 
   /// Estimates where the rate crosses its bound between two rows. Assumes that the log-odds of the rate lie
   /// on a straight line, and fits the line to all runs between the rows by weighted least squares.
-  double turn(std::size_t low, std::size_t high) const {
+  double estimated_crossing(std::size_t low, std::size_t high) const {
     const double bound = tried_.at(low).demand.goal.bound;
     double weights = 0, x = 0, y = 0, xx = 0, xy = 0;
     for (auto at = tried_.find(low); at != tried_.end() && at->first <= high; ++at) {
@@ -297,7 +298,7 @@ class LimitSearch {
 
   /// Whether rows far from the breaking point get the verdict that their measured rate suggests, even if it
   /// is not significant. That is done if significance would take too many runs.
-  bool uses_likelihood() const { return options_.few_runs || (are_coupled_ && !share_fate_); }
+  bool uses_likelihood() const { return options_.few_runs || (are_coupled_ && !has_one_draw_per_run_); }
 
   /// Returns a row's significant verdict, or `inconclusive`. Versions that share messages are not
   /// independent, and it would take hundreds of runs to show that 99% of them commit. So if
@@ -385,7 +386,7 @@ class LimitSearch {
     const auto outcome = runner::run_merged(runner_, scenario, static_cast<std::uint32_t>(runs), progress);
     if (!outcome) throw Interruption();
     are_coupled_ |= outcome->unit == metrics::SamplingUnit::run;
-    share_fate_ |= std::ranges::any_of(outcome->faults, &metrics::FaultHits::shared);
+    has_one_draw_per_run_ |= std::ranges::any_of(outcome->faults, &metrics::FaultHits::shared);
     const Tried more = {verdict::demand(condition_, *outcome), runs, outcome->messages.sent};
     add_batch(scenario, *outcome, batches_[row]);
     batches_[row].never_entered += metrics::summarize(*outcome).never_entered;
@@ -417,7 +418,7 @@ class LimitSearch {
   // Whether one message may carry several versions, so that their outcomes are correlated.
   bool are_coupled_ = false;
   // Whether a fault makes one random choice for a whole run, so that only runs are independent.
-  bool share_fate_ = false;
+  bool has_one_draw_per_run_ = false;
 };
 
 /// Returns the same rows with the fanout increased by one. Empty if that does not apply.

@@ -219,7 +219,7 @@ std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
   recorder_.set_conditions(
       tester_.plan.conditions +
       (fault_free.run_result().builds.contains(SanitizerBuild::with_detector) ? ", with a detector" : ""));
-  tester_.work_of_second =
+  tester_.work_per_second =
       tester_.fault_free_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
   if (fault_free.run_result().cut_short && !fault_free.fails()) {
     give_up(entry, outcome);

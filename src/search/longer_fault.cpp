@@ -42,7 +42,7 @@ bool is_too_short(const Test& test, const TestResult& result) {
 Duration affordable_wait(const Tester& tester) {
   constexpr std::uint64_t kWorkOfWait = 30'000;
   if (!tester.program.server()) return 0;
-  return std::min(10 * kMinute, static_cast<Duration>(kWorkOfWait / (tester.work_of_second + 1)) * kSecond);
+  return std::min(10 * kMinute, static_cast<Duration>(kWorkOfWait / (tester.work_per_second + 1)) * kSecond);
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ record::Reproducer& note_kinds(Tester& tester, Counterexample& failure, const te
                                                                         : failure.test.test)
                                                         .steps);
   tester.is_pointless_to_continue |= kinds.empty();
-  if (!tester.plan.keeps_going && !kinds.empty()) tester.left_out.push_back(kinds);
+  if (!tester.plan.keeps_going && !kinds.empty()) tester.failing_kinds.push_back(kinds);
   if (needed != nullptr && failure.names_a_symptom && !kinds.empty() &&
       failure.bug.name == failure.symptom()) {
     const std::string symptom = std::exchange(failure.bug.name, checks::with_kinds(failure.bug.name, kinds));

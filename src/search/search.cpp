@@ -129,7 +129,7 @@ Test Search::build_test(std::uint64_t round) const {
 /// more as the search continues.
 bool Search::is_affordable(const Test& test, std::uint64_t round) const {
   return !test.is_expensive_test ||
-         tester_.work_of_second * test.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kRunsToGrow);
+         tester_.work_per_second * test.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kRunsToGrow);
 }
 
 // ---- Evaluating runs.

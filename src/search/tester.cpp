@@ -53,7 +53,7 @@ std::string advice_on_entry(const verdict::Failure& bug, const Test& test) {
 }  // namespace
 
 bool Tester::leaves_out(const Test& test) const {
-  return std::ranges::any_of(left_out, [&](const checks::FaultKinds& needed) {
+  return std::ranges::any_of(failing_kinds, [&](const checks::FaultKinds& needed) {
     return std::ranges::includes(checks::kinds_in(test.test.steps), needed);
   });
 }
@@ -65,7 +65,7 @@ std::uint64_t Tester::budget_by_time(const Test& test) const {
       1 + std::ranges::count(test.test.steps, scenario::Effect::settles, &testgen::TestStep::effect);
   const Duration time = test.busy_until() + kUsualDeadline + rounds * test.recovery_period();
   const std::uint64_t usual = kWorkToStart +
-                              10 * work_of_second * static_cast<std::uint64_t>(time / kSecond) +
+                              10 * work_per_second * static_cast<std::uint64_t>(time / kSecond) +
                               test.test.versions * test.test.nodes * kWorkOfWrite;
   return std::max(usual, program.file.clients.budget.value_or(0));
 }

@@ -27,7 +27,7 @@ struct Tester {
   /// The cost of the fault-free test's run, in units of work (`metrics::ProgramResult::work`). The work
   /// limits of later runs are scaled from it.
   std::uint64_t fault_free_work = 0;
-  std::uint64_t work_of_second = 0;  ///< `fault_free_work` divided by the virtual seconds of that run.
+  std::uint64_t work_per_second = 0;  ///< `fault_free_work` divided by the virtual seconds of that run.
   /// What the fault-free run has shown about the network, such as the ports that the nodes use.
   testgen::FaultFreeTraffic traffic = {};
   /// For a program that generates writes itself, without clients: how often it did so in the fault-free run.
@@ -42,7 +42,7 @@ struct Tester {
   std::uint64_t runs_noted = 0;
   /// For each failure so far, the set of fault kinds that it needs. A later test is skipped if it has every
   /// kind in one of these sets, since it would probably find the same bug again.
-  std::vector<checks::FaultKinds> left_out = {};
+  std::vector<checks::FaultKinds> failing_kinds = {};
   /// Whether further runs are pointless: they would fail in the same way, or take too long given that a
   /// failure is known.
   bool is_pointless_to_continue = false;

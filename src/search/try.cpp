@@ -20,7 +20,7 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
   for (const record::CoverageItem& bug : recorder.bugs())  // The bugs that a resumed shard had found before.
     if (bug.of == record::CoverageItem::Category::failure && !checks::kinds_named_by(bug.name).empty()) {
       tester.confirmer.remember_kinds(bug.name);
-      if (!plan.keeps_going) tester.left_out.push_back(checks::kinds_named_by(bug.name));
+      if (!plan.keeps_going) tester.failing_kinds.push_back(checks::kinds_named_by(bug.name));
     }
   take_turns(tester);
   listener.advanced(1);
@@ -32,7 +32,7 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
     recorder.leave_undecided(std::string(kSearch), std::string(record::kOutOfTime));
   while (examine_next_failure(tester)) {
   }
-  if (is_finished) recorder.finish(tester.must_stop() || !tester.left_out.empty());
+  if (is_finished) recorder.finish(tester.must_stop() || !tester.failing_kinds.empty());
   return trial;
 }
 

@@ -131,7 +131,7 @@ struct InitOptions {
   std::string name = kFile;
   std::string like;
   std::string node;
-  std::string row;  // The test to write (--with); empty means "loss".
+  std::string test_name;  // The test to write (--with); empty means "loss".
   ProgramOptions program;
   std::optional<std::uint64_t> seed;
 };
@@ -167,15 +167,16 @@ DescriptionDraft text_for_program(const InitOptions& options) {
   const std::string command = checked_command(options.node);
   const std::string file = options.name == "-" ? kFile : options.name;
   try {
-    if (options.row.empty() && is_plain_node(command)) refuse_server(command, options.program);
+    if (options.test_name.empty() && is_plain_node(command)) refuse_server(command, options.program);
     const std::optional<ProbeResult> probed = probe_program(command, options.program);
     if (!probed) throw runner::Interrupted();
-    const std::string row = options.row.empty() ? "loss" : options.row;
+    const std::string test_name = options.test_name.empty() ? "loss" : options.test_name;
     const std::uint64_t seed = options.seed.value_or(1);
     runner::LocalRunner runner(1);
-    search::Test written = search::is_fitted(search::entry_of(row).servers)
-                               ? search::standard_test(runner, probed->program, seed, row, progress_line())
-                               : search::test_named(row, probed->program, seed);
+    search::Test written =
+        search::is_fitted(search::entry_of(test_name).servers)
+            ? search::standard_test(runner, probed->program, seed, test_name, progress_line())
+            : search::test_named(test_name, probed->program, seed);
     if (runner::interrupted()) throw runner::Interrupted();
     // Validates a test that does not apply to this program. Its scenario may be invalid, in which case
     // loading it throws, and nothing is written.
@@ -183,10 +184,10 @@ DescriptionDraft text_for_program(const InitOptions& options) {
     // If clients poll the nodes, turn on the extra reads that measure latency, since `check` and `compare`
     // need them.
     written.test.is_timed |= probed->program.is_polled();
-    if (options.row.empty()) return {search::toml_of(written, probed->program), ""};
+    if (options.test_name.empty()) return {search::toml_of(written, probed->program), ""};
     return {TestFiles(command, probed->program).text_of(written, place_of(options.name)), ""};
   } catch (const UnknownServer& server) {
-    if (!options.row.empty() || !options.program.from.empty()) throw;
+    if (!options.test_name.empty() || !options.program.from.empty()) throw;
     runner::LocalRunner runner(1, progress_line());
     DescriptionDraft drafted =
         discovery::draft_description(runner, command, server.ports, names_in_draft(file));
@@ -223,14 +224,14 @@ void init_standard_suite(const InitOptions& options) {
 }
 
 void init(InitOptions options) {
-  if (options.row == kStandard) return init_standard_suite(options);
+  if (options.test_name == kStandard) return init_standard_suite(options);
   if (std::error_code error;
       options.node.empty() && scenario::is_yaml(options.name) && std::filesystem::exists(options.name, error))
     options.node =
         std::exchange(options.name, std::filesystem::path(options.name).replace_extension(".toml"));
   const std::string& name = options.name;
   const auto text = [&] {
-    if (scenario::is_yaml(options.node) && options.row.empty() && std::filesystem::exists(options.node))
+    if (scenario::is_yaml(options.node) && options.test_name.empty() && std::filesystem::exists(options.node))
       return text_for_compose(options.node, name == "-" ? kFile : name);
     return options.node.empty() ? DescriptionDraft{text_for(name == "-" ? kFile : name, options.like), ""}
                                 : text_for_program(options);
@@ -271,15 +272,15 @@ void add_init(CLI::App& app, int&) {
       ->type_name("PRESET")
       ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
       ->excludes(node);
-  std::vector<std::string> rows = {kStandard};
-  for (const search::TestEntry& test : search::all_tests()) rows.emplace_back(test.name);
+  std::vector<std::string> test_names = {kStandard};
+  for (const search::TestEntry& test : search::all_tests()) test_names.emplace_back(test.name);
   command
       .add_option(
-          "--with", options->row,
+          "--with", options->test_name,
           "Which test to write, such as partition; `list tests` shows all. With standard, "
           "write a folder of scenarios for `check`; --node may then name a scenario of built-in nodes")
       ->type_name("TEST")
-      ->transform(CLI::IsMember(rows, search::plain_spelling).description(""))
+      ->transform(CLI::IsMember(test_names, search::plain_spelling).description(""))
       ->needs(node);
   command.add_flag("--crash", options->program.crash, "Random faults also kill nodes, as with `try --crash`")
       ->needs(node);

@@ -93,7 +93,7 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
   };
 }
 
-void AddedRuns::settle(const scenario::Scenario& scenario, metrics::Outcome& merged) const {
+void AddedRuns::correct_sequential_flag(const scenario::Scenario& scenario, metrics::Outcome& merged) const {
   if (may_add(scenario) && is_expensive(scenario)) merged.sequential = merged.runs > 1;
 }
 

@@ -32,7 +32,7 @@ class AddedRuns {
   /// Corrects `merged.sequential` after all runs of a scenario. That flag says that runs were added until the
   /// result was clear, which the statistics must allow for. The runner sets it whenever runs could have been
   /// added. For a scenario that `is_expensive`, this function clears it again if there was only one run.
-  void settle(const scenario::Scenario& scenario, metrics::Outcome& merged) const;
+  void correct_sequential_flag(const scenario::Scenario& scenario, metrics::Outcome& merged) const;
 
  private:
   /// Whether the scenario's runs are expensive (live nodes or programs) and have a budget. Its first run is

@@ -222,7 +222,7 @@ class Suite {
     evidence_.begin();
     if (options_.outputs.has_trace()) trace_ = options_.outputs.open_trace();
     runner::Runs merged = runner_.run(job, watch);
-    if (merged.outcome) added_.settle(scenario, *merged.outcome);
+    if (merged.outcome) added_.correct_sequential_flag(scenario, *merged.outcome);
     trace_.reset();
     return merged;
   }

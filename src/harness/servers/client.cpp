@@ -102,7 +102,7 @@ void ServerClient::on_wire_bytes(NodeId node, std::string_view bytes) {
 }
 
 void ServerClient::take(const history::NodeChange& change) {
-  if (change.by != kNoFault) operator_.note_step(change.node, change.by);
+  if (change.by != kNoFault) operator_.record_last_step(change.node, change.by);
   if (change.is_overdue) operator_.note_overdue(change.node);
   if (change.what == history::NodeChange::Type::starts) startup_.started(change.node);
   if (change.what == history::NodeChange::Type::starts && members_) members_->started(change.node);

@@ -80,7 +80,7 @@ bool Operator::join_if_needed(NodeId node) {
       (!cluster_.server(node).join && lifecycle.entered == kNever))
     return false;
   sent_join_.insert(node);
-  touched_.insert(node);
+  maybe_isolated_.insert(node);
   join(node, "is told to join");
   return true;
 }
@@ -116,7 +116,7 @@ bool Operator::is_outside(NodeId node) const {
     knowing += history_.sees_alive(other, node) ? 1U : 0U;
   }
   return others > 0 &&
-         ((touched_.contains(node) && known == 0) || (removed_.contains(node) && knowing < others));
+         ((maybe_isolated_.contains(node) && known == 0) || (removed_.contains(node) && knowing < others));
 }
 
 void Operator::repeat_joins() {
@@ -161,7 +161,7 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
   if (name == scenario::kRemove)
     removed_.insert(target.value());
   else
-    touched_.insert(node);
+    maybe_isolated_.insert(node);
   const Cluster::Details details = {.target = target};
   send_command(name, ask, node, details, std::max(scenario_.programs.start_within, 2 * ask.within),
                bounds_.begin(node, name, ask, details));

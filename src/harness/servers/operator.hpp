@@ -47,7 +47,7 @@ class Operator {
 
   /// Records that the step `fault` is the latest one to act on `node`. If a request to that node later fails,
   /// `conclude` names this step as the one that needed the request.
-  void note_step(NodeId node, FaultId fault) { last_steps_[node] = fault; }
+  void record_last_step(NodeId node, FaultId fault) { last_steps_[node] = fault; }
 
   /// Records that the node was asked to stop, but did not exit within its grace period. If its `leave`
   /// request is still open, that request counts as failed.
@@ -73,7 +73,8 @@ class Operator {
   history::History& history_;
   ActionBounds& bounds_;
   std::set<NodeId> sent_join_;  // Nodes that were sent a join request when they last became ready.
-  std::set<NodeId> touched_;    // Nodes that were sent a join or an action, which may have isolated them.
+  std::set<NodeId>
+      maybe_isolated_;  // Nodes that were sent a join or an action, which may have isolated them.
   std::set<NodeId> removed_;
   std::set<NodeId> leaving_;  // Nodes whose `leave` request is still open.
   Tick next_poll_ = kNever;

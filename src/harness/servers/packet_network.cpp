@@ -143,7 +143,8 @@ void PacketNetwork::send(Packet packet, Tick now) {
                               : kNoFault;
 
   const ContentId what = carried_.keep({std::move(packet), link});
-  address(what, link, traffic.unit == Traffic::Unit::datagram ? Series::datagrams : Series::packets, now);
+  prepare_batch(what, link, traffic.unit == Traffic::Unit::datagram ? Series::datagrams : Series::packets,
+                now);
   batch_.set_traffic(traffic);
   batch_.dropped_by()[0] = lost_by;
   batch_.set_bytes(carried_[what].packet.bytes.size());
@@ -163,7 +164,7 @@ void PacketNetwork::send(Packet packet, Tick now) {
 
 /// Prepares `batch_` for one packet. The random draws for the packet's latency and for the decisions of
 /// faults are keyed by its link, its class of traffic `series`, and its sequence number within both.
-void PacketNetwork::address(ContentId what, const Link& link, Series series, Tick now) {
+void PacketNetwork::prepare_batch(ContentId what, const Link& link, Series series, Tick now) {
   const std::size_t nodes = scenario_.cluster.nodes;
   const std::size_t from = link.from == kInitiator ? nodes : link.from;
   const auto number = static_cast<std::size_t>(series);
@@ -189,7 +190,7 @@ FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traf
   traffic.unit = Traffic::Unit::fragment;
   FaultId lost_by = kNoFault;
   for (std::size_t i = 0; i < further + (lost_by == kNoFault ? 0 : 1); ++i) {
-    address(0, link, Series::fragments, now);
+    prepare_batch(0, link, Series::fragments, now);
     batch_.set_traffic(traffic);
     network_.faults().apply(batch_);
     if (const FaultId dropped_by = batch_.dropped_by()[0]; lost_by == kNoFault)
@@ -205,7 +206,7 @@ FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traf
 /// packets are.
 Streams::Verdict PacketNetwork::apply_faults_to_request(const Packet& packet, const Link& link, Tick now) {
   ++requests_;
-  address(0, link, Series::requests, now);
+  prepare_batch(0, link, Series::requests, now);
   batch_.set_traffic({Traffic::Unit::request, packet.from.port, packet.to.port, link.from});
   batch_.set_bytes(0);
   network_.apply_faults_separately(batch_);
@@ -224,7 +225,7 @@ Streams::Verdict PacketNetwork::apply_faults_to_request(const Packet& packet, co
 void PacketNetwork::send_without_faults(Packet packet, const Link& link, Tick now,
                                         const metrics::Connection& connection) {
   const ContentId what = carried_.keep({std::move(packet), link});
-  address(what, link, Series::exempt, now);
+  prepare_batch(what, link, Series::exempt, now);
   network_.add_latency(batch_);
   const std::uint64_t number = run_log_.is_on()
                                    ? run_log_.add(carried_[what].packet, {link.from, link.to, run_time(now)},

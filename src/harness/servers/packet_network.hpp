@@ -136,7 +136,7 @@ class PacketNetwork {
   std::optional<Link> link_of(const Packet& packet) const;
   void send(Packet packet, Tick now);
   Streams::Verdict apply_faults_to_request(const Packet& packet, const Link& link, Tick now);
-  void address(ContentId what, const Link& link, Series series, Tick now);
+  void prepare_batch(ContentId what, const Link& link, Series series, Tick now);
   FaultId apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now);
   void send_without_faults(Packet packet, const Link& link, Tick now,
                            const metrics::Connection& connection = {});
