@@ -53,8 +53,9 @@ class Check : public history::Observer {
   /// is still undecided when the run is over, its metrics count as not evaluated.
   virtual bool is_undecided() const { return false; }
 
-  /// Whether, after `Phase::end`, the check needs a fault-free reference run even if this run cannot
-  /// continue.
+  /// Whether the check needs a fault-free reference run only to compare with what it has already observed.
+  /// Unlike `is_undecided`, this asks for no longer observation, so the reference run is made even if this
+  /// run has failed or has exhausted its work budget.
   virtual bool needs_reference() const { return false; }
 
   /// Adds what the check has learned after `Phase::end`. Every run calls this last, even an aborted one.
