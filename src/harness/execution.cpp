@@ -55,7 +55,7 @@ ExecutionResult Execution::run() {
   // new writes.
   if (!world_.has_lost_a_node() && !world_.run_result().busy && !why_nothing_observed) try {
       if (stepper_.is_running()) recovery_.keep_watching();
-      if (stepper_.is_running()) rest();
+      if (stepper_.is_running()) observe_while_undecided();
       if (stepper_.is_running()) new_writes_.run();
     } catch (const host::Abandoned&) {
       stepper_.interrupt();
@@ -129,7 +129,7 @@ void Execution::detect_own_numbers() {
 /// resource usage. The check needs a reference run to compare with. Most cases are resolved by a cheap
 /// reference run without writes, and a short observation. Only the others get a reference run that has the
 /// same writes and lasts as long as this run, and up to `kMax` of observation.
-void Execution::rest() {
+void Execution::observe_while_undecided() {
   constexpr Duration kMax = 5 * kMinute;
   if (scenario_.plan.limits.ending != scenario::RunEnding::full || recovery_.has_ended_early() ||
       scenario_.faults.empty() || world_.evaluate_so_far().has_new_failure())

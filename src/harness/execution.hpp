@@ -38,7 +38,7 @@ class Execution {
  private:
   Tick now() const { return world_.now(); }
   void detect_own_numbers();
-  void rest();
+  void observe_while_undecided();
   void add_last_reference();
   std::optional<history::FaultFreeReference> traffic_without_faults(bool has_writes);
   bool explains_empty_reads();
