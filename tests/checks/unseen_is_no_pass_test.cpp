@@ -94,23 +94,23 @@ TEST_F(UnseenIsNoPass, OnlyALogLeavesTheBeliefsOfARestartedNodeUnknown) {
 }
 
 TEST_F(UnseenIsNoPass, AJoinThatAPausedNodeNeverSeesIsInfinitelyLong) {
-  MembershipViews beliefs(3);
+  MembershipViews views(3);
   for (NodeId node = 0; node < 2; ++node) {
-    beliefs.ready(node, 0);
-    beliefs.update_view(node, 1 - node, true, 0);
+    views.ready(node, 0);
+    views.update_view(node, 1 - node, true, 0);
   }
-  beliefs.set_absent(2);
-  beliefs.begin();
-  beliefs.restarted(2, kSecond);
-  beliefs.ready(2, kSecond);
-  beliefs.set_paused(0, true, kSecond);
-  for (const NodeId about : {0U, 1U}) beliefs.update_view(2, about, true, 2 * kSecond);
-  beliefs.update_view(1, 2, true, 2 * kSecond);
-  beliefs.take_sample(2 * kSecond);
-  beliefs.set_paused(0, false, 3 * kSecond);
-  beliefs.take_sample(3 * kSecond);
+  views.set_absent(2);
+  views.begin();
+  views.restarted(2, kSecond);
+  views.ready(2, kSecond);
+  views.set_paused(0, true, kSecond);
+  for (const NodeId about : {0U, 1U}) views.update_view(2, about, true, 2 * kSecond);
+  views.update_view(1, 2, true, 2 * kSecond);
+  views.take_sample(2 * kSecond);
+  views.set_paused(0, false, 3 * kSecond);
+  views.take_sample(3 * kSecond);
   metrics::ProgramResult found;
-  beliefs.conclude(history::Outages(3, {}), {}, kMinute, found);
+  views.conclude(history::Outages(3, {}), {}, kMinute, found);
   EXPECT_EQ(found.measure(kJoining).max, kNever);
 }
 

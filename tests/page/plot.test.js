@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { spellsOf, wrongAt } from '../../src/report/page/spells.js';
+import { intervalsOf, wrongAt } from '../../src/report/page/view_intervals.js';
 import { plotOf } from '../../src/report/page/plot.js';
 import { runOf } from '../../src/report/page/recording.js';
 import { gist } from '../../src/report/page/text.js';
@@ -80,14 +80,14 @@ test('beliefs are held against the truth, and those of a node that comes up are 
       [5000, 2, 'up'],
     ],
   });
-  const spells = spellsOf(shown, [
+  const intervals = intervalsOf(shown, [
     [2000, 0, 2, 0],
     [6000, 2, 0, 1],
   ]);
-  assert.deepEqual(wrongAt(spells, 0), []);
-  assert.deepEqual(wrongAt(spells, 1000), ['n0 n1 believe n2 alive, though it is down.']);
-  assert.deepEqual(wrongAt(spells, 2000), ['n1 believes n2 alive, though it is down.']);
-  assert.deepEqual(wrongAt(spells, 6000), ['n0 believes n2 dead, though it is up.']);
+  assert.deepEqual(wrongAt(intervals, 0), []);
+  assert.deepEqual(wrongAt(intervals, 1000), ['n0 n1 believe n2 alive, though it is down.']);
+  assert.deepEqual(wrongAt(intervals, 2000), ['n1 believes n2 alive, though it is down.']);
+  assert.deepEqual(wrongAt(intervals, 6000), ['n0 believes n2 dead, though it is up.']);
 });
 
 test('nobody is wrong about a node that runs, but is not yet ready', () => {
@@ -99,17 +99,17 @@ test('nobody is wrong about a node that runs, but is not yet ready', () => {
     ],
   });
   shown.traffic = /** @type {Traffic} */ (/** @type {unknown} */ ({ starts: [[2, 5000, 9000, 1]] }));
-  const spells = spellsOf(shown, [[2000, 0, 2, 0]]);
-  assert.deepEqual(wrongAt(spells, 6000), []);
-  assert.deepEqual(wrongAt(spells, 9000), ['n0 believes n2 dead, though it is up.']);
+  const intervals = intervalsOf(shown, [[2000, 0, 2, 0]]);
+  assert.deepEqual(wrongAt(intervals, 6000), []);
+  assert.deepEqual(wrongAt(intervals, 9000), ['n0 believes n2 dead, though it is up.']);
 });
 
 test('one sentence has all whom the same nodes are wrong about', () => {
-  const spells = spellsOf(run({ nodes: 3 }), [
+  const intervals = intervalsOf(run({ nodes: 3 }), [
     [1000, 0, 1, 0],
     [1000, 0, 2, 0],
   ]);
-  assert.deepEqual(wrongAt(spells, 1000), ['n0 believes n1 n2 dead, though they are up.']);
+  assert.deepEqual(wrongAt(intervals, 1000), ['n0 believes n1 n2 dead, though they are up.']);
 });
 
 test('a short line of a log begins with what it says', () => {

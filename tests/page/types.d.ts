@@ -303,8 +303,8 @@ interface Sheet extends Paper {
   x: (party: number) => number;
 }
 type Wording = [text: string, colour: string, weight: number][];
-/** A belief from a time on; null: its node is down. */
-interface Spell { from: number; state: 'alive' | 'dead' | 'buried' | 'missed' | null }
+/** A membership view from a time on; null: its node is down. */
+interface ViewInterval { from: number; state: 'alive' | 'dead' | 'buried' | 'missed' | null }
 /** Times are ms. */
 interface TimeAxis {
   from: number;

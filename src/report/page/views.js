@@ -1,13 +1,13 @@
 // Switches between the views of a run of programs: messages, members, versions and resource usage.
 
-import { showBeliefs, timeOfBeliefs } from './beliefs.js';
+import { showMembership, membershipTime } from './membership.js';
 import { showCaptions } from './captions.js';
 import { chooseEntry, desk, follow, goToTime, redraw, showFinding } from './desk.js';
 import { byId, make, refill } from './dom.js';
 import { drag } from './hands.js';
 import { gravest } from './plot.js';
 import { headline, verdictSentence } from './sentences.js';
-import { spellsOf } from './spells.js';
+import { intervalsOf } from './view_intervals.js';
 import { changed, stage } from './stage.js';
 import { capital, counted } from './text.js';
 import { listenToTools, showTools } from './tools.js';
@@ -15,7 +15,7 @@ import { journalOf } from './traffic.js';
 import { showUsage } from './usage.js';
 import { showVerdict } from './words.js';
 
-const members = { spells: /** @type {Spell[][][]} */ ([]), time: 0 };
+const members = { intervals: /** @type {ViewInterval[][][]} */ ([]), time: 0 };
 const usage = { node: 0 };
 
 /** @param {Run} run @returns {ViewName[]} */
@@ -59,21 +59,21 @@ function openView() {
   if (message) chooseEntry(message);
 }
 
-/** @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @param {Finding} [finding] */
-function startMembers(run, beliefs, finding) {
-  members.spells = spellsOf(run, beliefs);
+/** @param {Run} run @param {NonNullable<Traffic['beliefs']>} viewChanges @param {Finding} [finding] */
+function startMembers(run, viewChanges, finding) {
+  members.intervals = intervalsOf(run, viewChanges);
   members.time = finding?.shows_us ?? finding?.at_us ?? run.duration_us;
   /** @param {number} time */
   const moveTo = (time) => {
     members.time = Math.round(Math.max(0, Math.min(run.duration_us, time)));
     changed();
   };
-  const turns = members.spells
+  const turns = members.intervals
     .flat(2)
     .map(({ from }) => from)
     .sort((a, b) => a - b);
-  drag(byId('beliefs'), (x) => moveTo(timeOfBeliefs(run, x)));
-  byId('beliefs').onkeydown = ({ key }) => {
+  drag(byId('membership'), (x) => moveTo(membershipTime(run, x)));
+  byId('membership').onkeydown = ({ key }) => {
     if (key === 'ArrowRight') moveTo(turns.find((time) => time > members.time) ?? Infinity);
     if (key === 'ArrowLeft') moveTo(turns.findLast((time) => time < members.time) ?? 0);
   };
@@ -120,7 +120,7 @@ export function showView() {
   byId('headline').textContent = finding ? finding.title : all;
   byId('summary').textContent = finding ? `${capital(finding.text)}.` : '';
   showVerdict(finding ? '' : verdictSentence(run));
-  if (view === 'members') showBeliefs(run, members.spells, members.time, finding);
+  if (view === 'members') showMembership(run, members.intervals, members.time, finding);
   else if (view === 'usage') showUsage(run, usage.node, chooseUsageOf, finding);
   else redraw();
 }

@@ -1,10 +1,10 @@
-// Compares the servers' membership views with the truth. A "spell" is an interval in which one node's view of
-// another node stays the same.
+// Compares the servers' membership views with the truth. It splits one node's view of another node into
+// intervals in which that view stays the same.
 
 import { someNodes } from './traffic.js';
 
 /** The colour and the legend text for each state of a membership view. */
-export const BELIEFS = /** @type {const} */ ({
+export const VIEW_STATES = /** @type {const} */ ({
   alive: ['wash', 'correctly alive'],
   dead: ['mid', 'correctly dead'],
   buried: ['wrong', 'dead, though it is up'],
@@ -12,26 +12,27 @@ export const BELIEFS = /** @type {const} */ ({
 });
 
 /**
- * The spells of each node's view of each peer, indexed by [about][node], with times in µs. A node that is
+ * The intervals of each node's view of each peer, indexed by [about][node], with times in µs. A node that is
  * down has no view, and after its restart its view is unknown until a read shows it.
- * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @returns {Spell[][][]}
+ * @param {Run} run @param {NonNullable<Traffic['beliefs']>} viewChanges @returns {ViewInterval[][][]}
  */
-export function spellsOf(run, beliefs) {
+export function intervalsOf(run, viewChanges) {
   const { nodes, traffic } = run;
   const all = [...Array(nodes).keys()];
   const up = all.map(() => true);
   const late = new Set(traffic?.late);
   const alive = all.map((about) => all.map(() => /** @type {boolean | null} */ (!late.has(about))));
-  const spells = all.map(() => all.map(() => /** @type {Spell[]} */ ([{ from: 0, state: 'alive' }])));
+  /** @type {ViewInterval[][][]} */
+  const intervals = all.map(() => all.map(() => [{ from: 0, state: 'alive' }]));
   /** @param {number} from @param {number} about @param {number} node */
   const note = (from, about, node) => {
     const believed = alive[about][node];
     const mayBeGone = () => isLeaving(run, about, from) || isStarting(run, about, from);
     const isUp = up[about] && (believed === true || !mayBeGone());
-    const state = up[node] && believed !== null ? stateOfBelief(believed, isUp) : null;
-    if (spells[about][node].at(-1)?.state !== state) spells[about][node].push({ from, state });
+    const state = up[node] && believed !== null ? stateOfView(believed, isUp) : null;
+    if (intervals[about][node].at(-1)?.state !== state) intervals[about][node].push({ from, state });
   };
-  for (const [at, node, about, yes] of eventsOf(run, beliefs)) {
+  for (const [at, node, about, yes] of eventsOf(run, viewChanges)) {
     if (about < 0) up[node] = yes > 0;
     for (const other of about < 0 ? all : [about]) {
       if (about >= 0 || !yes)
@@ -40,34 +41,34 @@ export function spellsOf(run, beliefs) {
       note(at, node, other);
     }
   }
-  return spells;
+  return intervals;
 }
 
 /**
  * All view changes, merged in time order with events for nodes going down, starting and becoming ready. Those
  * events have -1 as `about`.
- * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs
+ * @param {Run} run @param {NonNullable<Traffic['beliefs']>} viewChanges
  */
-function eventsOf({ outages, traffic }, beliefs) {
+function eventsOf({ outages, traffic }, viewChanges) {
   const turns = outages.flatMap(({ node, from, to }) =>
     [from, to].map((at, isUp) => [Math.round(at * 1000), node, -1, isUp]),
   );
   const ready = (traffic?.starts ?? []).filter((start) => start[3]).map(([node, , at]) => [at, node, -1, 1]);
-  return [...ready, ...turns.filter(([time]) => time < Infinity), ...beliefs].sort((a, b) => a[0] - b[0]);
+  return [...ready, ...turns.filter(([time]) => time < Infinity), ...viewChanges].sort((a, b) => a[0] - b[0]);
 }
 
-/** @param {boolean} believedAlive @param {boolean} isUp @returns {Spell['state']} */
-const stateOfBelief = (believedAlive, isUp) =>
+/** @param {boolean} believedAlive @param {boolean} isUp @returns {ViewInterval['state']} */
+const stateOfView = (believedAlive, isUp) =>
   believedAlive ? (isUp ? 'alive' : 'missed') : isUp ? 'buried' : 'dead';
 
 /**
  * Sentences on the membership views that are wrong at `time`.
- * @param {Spell[][][]} spells @param {number} time
+ * @param {ViewInterval[][][]} intervals @param {number} time
  */
-export function wrongAt(spells, time) {
+export function wrongAt(intervals, time) {
   /** @type {Map<string, { who: string, what: string, about: number[] }>} */
   const cases = new Map();
-  for (const [about, row] of spells.entries())
+  for (const [about, row] of intervals.entries())
     for (const wrong of /** @type {const} */ (['buried', 'missed'])) {
       const nodes = [...row.keys()].filter(
         (node) => node !== about && row[node].findLast(({ from }) => from <= time)?.state === wrong,
@@ -75,7 +76,7 @@ export function wrongAt(spells, time) {
       if (!nodes.length) continue;
       const who = `${someNodes(nodes)} ${nodes.length === 1 ? 'believes' : 'believe'}`;
       const key = `${nodes} ${wrong}`;
-      cases.set(key, { who, what: BELIEFS[wrong][1], about: [...(cases.get(key)?.about ?? []), about] });
+      cases.set(key, { who, what: VIEW_STATES[wrong][1], about: [...(cases.get(key)?.about ?? []), about] });
     }
   return [...cases.values()].map(
     ({ who, what, about }) =>

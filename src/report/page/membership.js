@@ -5,7 +5,7 @@ import { colours, paperOf, strokeLine, write } from './canvas.js';
 import { drawShowing, drawTimeAxis, foldedAxis, momentsOf, quietIn } from './axis.js';
 import { byId, canvasById, make, refill } from './dom.js';
 import { drawLane, LANE, lanesOf } from './lanes.js';
-import { BELIEFS, wrongAt } from './spells.js';
+import { VIEW_STATES, wrongAt } from './view_intervals.js';
 import { counted, instant } from './text.js';
 
 const NAMES = 74; // The width of the labels on the left, in pixels.
@@ -22,30 +22,30 @@ function sizesOf(nodes) {
 }
 
 /** @param {Run} run */
-function axisOfBeliefs(run) {
+function membershipAxis(run) {
   const to = Math.max(1, run.duration_us / 1000);
   return foldedAxis(quietIn(momentsOf(run), 0, to), {
     from: 0,
     to,
     left: NAMES,
-    width: byId('beliefs').clientWidth,
+    width: byId('membership').clientWidth,
   });
 }
 
 /** The time in µs at the horizontal position `x` of the canvas. @param {Run} run @param {number} x */
-export const timeOfBeliefs = (run, x) => axisOfBeliefs(run).time(x) * 1000;
+export const membershipTime = (run, x) => membershipAxis(run).time(x) * 1000;
 
-/** @param {Run} run @param {Spell[][][]} spells @param {number} time @param {Finding} [finding] */
-export function showBeliefs(run, spells, time, finding) {
+/** @param {Run} run @param {ViewInterval[][][]} intervals @param {number} time @param {Finding} [finding] */
+export function showMembership(run, intervals, time, finding) {
   const lanes = lanesOf(run);
   const top = ABOVE + lanes.length * LANE + 6;
-  const canvas = canvasById('beliefs');
+  const canvas = canvasById('membership');
   canvas.style.height = `${Math.ceil(top + run.nodes * sizesOf(run.nodes).block)}px`;
   const { pen, height } = paperOf(canvas);
-  const scale = axisOfBeliefs(run);
+  const scale = membershipAxis(run);
 
   lanes.forEach((lane, row) => drawLane(pen, scale, lane, ABOVE + 8 + row * LANE));
-  spells.forEach((row, about) =>
+  intervals.forEach((row, about) =>
     drawBlock({ pen, run, scale }, row, about, top + about * sizesOf(run.nodes).block),
   );
   drawTimeAxis(pen, scale, 10, [ABOVE - 6, height]);
@@ -53,12 +53,12 @@ export function showBeliefs(run, spells, time, finding) {
   pen.strokeStyle = colours.fg;
   pen.lineWidth = 1.5;
   strokeLine(pen, [scale.x(time / 1000), ABOVE - 6], [scale.x(time / 1000), height]);
-  tellBeliefs(run, wrongAt(spells, time), time);
+  describeViews(run, wrongAt(intervals, time), time);
 }
 
 /**
  * @param {{ pen: CanvasRenderingContext2D, run: Run, scale: Pick<Scale, 'x' | 'to'> }} paper
- * @param {Spell[][]} row @param {number} about @param {number} top
+ * @param {ViewInterval[][]} row @param {number} about @param {number} top
  */
 function drawBlock({ pen, run, scale: { x, to } }, row, about, top) {
   const { stripe } = sizesOf(run.nodes);
@@ -81,7 +81,7 @@ function drawBlock({ pen, run, scale: { x, to } }, row, about, top) {
       if (stripe >= 11) write(pen, `by n${node}`, NAMES - 8, y + stripe / 2, { align: 'right', size: 11 });
       row[node].forEach(({ from, state }, i) => {
         const until = (row[node][i + 1]?.from ?? Infinity) / 1000;
-        if (state) bar(BELIEFS[state][0], from / 1000, until, y, stripe > 4 ? stripe - 1 : stripe);
+        if (state) bar(VIEW_STATES[state][0], from / 1000, until, y, stripe > 4 ? stripe - 1 : stripe);
       });
     });
 }
@@ -103,7 +103,7 @@ const changesUntil = (run, time) =>
     .map(([at, node, words]) => `▼ At ${instant(at)}, n${node} ${words}.`);
 
 /** @param {Run} run @param {string[]} wrong @param {number} time */
-function tellBeliefs(run, wrong, time) {
+function describeViews(run, wrong, time) {
   const title = `At ${instant(time)}, ${wrong.length ? 'some nodes are wrong' : 'all nodes that are up are right'}`;
   const more = wrong.length > MOST_WRONG ? [`And ${counted(wrong.length - MOST_WRONG, 'more case')}.`] : [];
   refill(
@@ -116,13 +116,13 @@ function tellBeliefs(run, wrong, time) {
   /** @param {string} colour @param {string} text */
   const key = (colour, text) =>
     make('span', {}, make('i', { class: 'swatch', style: `background: var(--${colour})` }), text);
-  const believed = Object.values(BELIEFS).map(([colour, text]) => key(colour, text));
+  const believed = Object.values(VIEW_STATES).map(([colour, text]) => key(colour, text));
   refill(
-    byId('belief-marks'),
+    byId('membership-marks'),
     make('span', { class: 'marks' }, 'Truth:', key('ink', 'up'), key('fg', 'down')),
     make('span', { class: 'marks' }, 'Believed:', ...believed),
   );
-  Object.assign(byId('beliefs'), {
+  Object.assign(byId('membership'), {
     ariaValueMin: '0',
     ariaValueMax: String(run.duration_us),
     ariaValueNow: String(time),

@@ -15,38 +15,38 @@ class BeliefsOfThree : public ::testing::Test {
  protected:
   BeliefsOfThree() {
     for (NodeId node = 0; node < 3; ++node) {
-      beliefs_.ready(node, 0);
-      for (NodeId about = 0; about < 3; ++about) beliefs_.update_view(node, about, true, 0);
+      views_.ready(node, 0);
+      for (NodeId about = 0; about < 3; ++about) views_.update_view(node, about, true, 0);
     }
-    beliefs_.take_sample(0);
-    beliefs_.begin();
+    views_.take_sample(0);
+    views_.begin();
   }
 
   void update_view(NodeId node, NodeId about, bool is_alive, Tick at) {
-    beliefs_.update_view(node, about, is_alive, at * kSecond);
-    beliefs_.take_sample(at * kSecond);
+    views_.update_view(node, about, is_alive, at * kSecond);
+    views_.take_sample(at * kSecond);
   }
 
   void cut_off(NodeId node, bool is_cut, Tick at) {
     for (NodeId other = 0; other < 3; ++other)
-      if (other != node) beliefs_.set_cut(node, other, is_cut, at * kSecond);
-    beliefs_.take_sample(at * kSecond);
+      if (other != node) views_.set_cut(node, other, is_cut, at * kSecond);
+    views_.take_sample(at * kSecond);
   }
 
   metrics::MetricStats figure(std::string_view name) {
     found_ = {};
-    beliefs_.conclude(history::Outages(3, {}), {}, 500 * kSecond, found_);
+    views_.conclude(history::Outages(3, {}), {}, 500 * kSecond, found_);
     return found_.measure(name);
   }
 
-  MembershipViews beliefs_{3};
+  MembershipViews views_{3};
   metrics::ProgramResult found_;
 };
 
 TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
   cut_off(0, true, 5);
   update_view(0, 2, false, 10);
-  beliefs_.went_down(2, 20 * kSecond);
+  views_.went_down(2, 20 * kSecond);
   update_view(1, 2, false, 25);
   cut_off(0, false, 60);
   update_view(0, 2, true, 61);
@@ -57,22 +57,22 @@ TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
 }
 
 TEST_F(BeliefsOfThree, APollJustAfterTheDeathShowsNoReturn) {
-  beliefs_.set_poll_period(5 * kSecond);
+  views_.set_poll_period(5 * kSecond);
   update_view(0, 2, false, 5);
-  beliefs_.went_down(2, 11 * kSecond);
+  views_.went_down(2, 11 * kSecond);
   update_view(0, 2, true, 15);
   EXPECT_EQ(figure(kReturns).sum, 0);
 }
 
 TEST_F(BeliefsOfThree, LateNewsOfAnUnknownLifeIsNoReturn) {
-  beliefs_.misses_new_incarnation(0, 2, 10 * kSecond);
-  beliefs_.went_down(2, 11 * kSecond);
+  views_.misses_new_incarnation(0, 2, 10 * kSecond);
+  views_.went_down(2, 11 * kSecond);
   update_view(0, 2, true, 12);
   EXPECT_EQ(figure(kReturns).sum, 0);
 }
 
 TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
-  beliefs_.went_down(2, 10 * kSecond);
+  views_.went_down(2, 10 * kSecond);
   update_view(0, 2, false, 12);
   EXPECT_EQ(figure(kDetection).max, kNever);
   EXPECT_EQ(found_.count_of(kMembershipErrors), 1U);
@@ -83,11 +83,11 @@ TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
 }
 
 TEST_F(BeliefsOfThree, APausedNodeMustStillSeeADeathButItsPauseDoesNotCount) {
-  beliefs_.went_down(2, 10 * kSecond);
-  beliefs_.set_paused(1, true, 11 * kSecond);
+  views_.went_down(2, 10 * kSecond);
+  views_.set_paused(1, true, 11 * kSecond);
   update_view(0, 2, false, 12);
-  beliefs_.set_paused(1, false, 111 * kSecond);
-  beliefs_.take_sample(111 * kSecond);
+  views_.set_paused(1, false, 111 * kSecond);
+  views_.take_sample(111 * kSecond);
   EXPECT_EQ(figure(kDetection).max, kNever);
   update_view(1, 2, false, 115);
   EXPECT_EQ(figure(kDetection), (metrics::MetricStats{1, 5 * kSecond, 5 * kSecond, 5 * kSecond}));
@@ -95,29 +95,29 @@ TEST_F(BeliefsOfThree, APausedNodeMustStillSeeADeathButItsPauseDoesNotCount) {
 
 TEST_F(BeliefsOfThree, NobodyIsBlamedForAnExitThatHasJustCome) {
   for (const auto& [at, mistakes] : {std::pair(480, 0U), {100, 1U}}) {
-    beliefs_.went_down(2, at * kSecond);
-    beliefs_.ended_by_itself(2, at * kSecond);
+    views_.went_down(2, at * kSecond);
+    views_.ended_by_itself(2, at * kSecond);
     EXPECT_EQ(figure(kDetection).max == kNever, mistakes > 0);
     EXPECT_EQ(found_.count_of(kMembershipErrors), mistakes);
   }
 }
 
 TEST_F(BeliefsOfThree, ANodeThatIsUpMustListItselfAgain) {
-  beliefs_.update_self_view(1, false, 10 * kSecond);
-  beliefs_.take_sample(10 * kSecond);
-  EXPECT_EQ(beliefs_.settles(), kNever);
+  views_.update_self_view(1, false, 10 * kSecond);
+  views_.take_sample(10 * kSecond);
+  EXPECT_EQ(views_.settles(), kNever);
   figure(kDetection);
   EXPECT_EQ(violations_in(found_).at(0).kind.name, "evicts-itself");
-  beliefs_.update_self_view(1, true, 20 * kSecond);
+  views_.update_self_view(1, true, 20 * kSecond);
   figure(kDetection);
   EXPECT_TRUE(violations_in(found_).empty());
 }
 
 TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
-  beliefs_.leaves(2, 10 * kSecond);
+  views_.leaves(2, 10 * kSecond);
   update_view(0, 2, false, 11);
   update_view(2, 0, false, 12);
-  beliefs_.went_down(2, 15 * kSecond);
+  views_.went_down(2, 15 * kSecond);
   update_view(1, 2, false, 17);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
   EXPECT_EQ(figure(kDetection).max, 2 * kSecond);
@@ -127,7 +127,7 @@ TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
 }
 
 TEST_F(BeliefsOfThree, ADeathRightAfterAStepOfAClockWarns) {
-  beliefs_.stepped(0, 100 * kSecond);
+  views_.stepped(0, 100 * kSecond);
   update_view(0, 1, false, 101);
   update_view(0, 1, true, 102);
   EXPECT_EQ(figure(kFalseDeaths).sum, 1);
@@ -156,16 +156,16 @@ TEST_F(BeliefsOfThree, AMistakeThatIsStillYoungIsNotCalledLasting) {
   cut_off(2, true, 400);
   update_view(0, 2, false, 405);
   cut_off(2, false, 498);
-  beliefs_.passed(2, 0, 500 * kSecond);
+  views_.passed(2, 0, 500 * kSecond);
   figure(kMerge);
   EXPECT_TRUE(
       found_.findings_of(kMembershipErrors).at(0).text.starts_with("a live node is still believed dead"));
 }
 
 TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {
-  beliefs_.went_down(2, 10 * kSecond);
-  beliefs_.restarted(2, 13 * kSecond);
-  beliefs_.ready(2, 14 * kSecond);
+  views_.went_down(2, 10 * kSecond);
+  views_.restarted(2, 13 * kSecond);
+  views_.ready(2, 14 * kSecond);
   update_view(2, 0, true, 15);
   update_view(2, 1, true, 18);
   EXPECT_EQ(figure(kDetection).count, 0U);
@@ -177,7 +177,7 @@ TEST_F(BeliefsOfThree, AnOldSuspicionIsNoFalseDeathButDelaysTheMerge) {
   cut_off(2, true, 10);
   cut_off(2, false, 14);
   EXPECT_EQ(figure(kMerge).max, 0);
-  EXPECT_EQ(beliefs_.settles(), 44 * kSecond);
+  EXPECT_EQ(views_.settles(), 44 * kSecond);
   update_view(0, 2, false, 16);
   EXPECT_EQ(figure(kMerge).max, kNever);
   update_view(0, 2, true, 20);
@@ -199,13 +199,13 @@ TEST_F(BeliefsOfThree, APartitionExcusesOnlyTheNodesThatItSeparates) {
 }
 
 TEST_F(BeliefsOfThree, APausedNodeIsNotReachableAndItsWaitBeginsWhenItResumes) {
-  beliefs_.set_paused(1, true, 5 * kSecond);
+  views_.set_paused(1, true, 5 * kSecond);
   update_view(0, 1, false, 8);
-  beliefs_.went_down(2, 10 * kSecond);
+  views_.went_down(2, 10 * kSecond);
   update_view(0, 2, false, 12);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
-  beliefs_.set_paused(1, false, 20 * kSecond);
-  beliefs_.take_sample(20 * kSecond);
+  views_.set_paused(1, false, 20 * kSecond);
+  views_.take_sample(20 * kSecond);
   update_view(1, 2, false, 23);
   EXPECT_EQ(figure(kDetection).max, 3 * kSecond);
 }
@@ -221,9 +221,9 @@ TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {
 }
 
 TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
-  beliefs_.went_down(2, 10 * kSecond);
+  views_.went_down(2, 10 * kSecond);
   for (const NodeId node : {0U, 1U}) update_view(node, 2, false, 12);
-  EXPECT_EQ(beliefs_.settles(), 42 * kSecond) << "what is right must stay right";
+  EXPECT_EQ(views_.settles(), 42 * kSecond) << "what is right must stay right";
   for (const Tick at : {40, 60}) {
     update_view(0, 2, true, at);
     update_view(0, 2, false, at + 1);
@@ -240,16 +240,16 @@ TEST_F(BeliefsOfThree, AYoungMistakeIsNotSaidToStay) {
 }
 
 TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {
-  beliefs_ = MembershipViews(3, true);
+  views_ = MembershipViews(3, true);
   for (NodeId node = 0; node < 3; ++node) {
-    beliefs_.ready(node, 0);
+    views_.ready(node, 0);
     for (NodeId about = 0; about < 3; ++about) update_view(node, about, true, 0);
   }
-  beliefs_.begin();
-  beliefs_.went_down(2, 10 * kSecond);
-  beliefs_.restarted(2, 11 * kSecond);
-  beliefs_.ready(2, 11 * kSecond);
-  beliefs_.take_sample(11 * kSecond);
+  views_.begin();
+  views_.went_down(2, 10 * kSecond);
+  views_.restarted(2, 11 * kSecond);
+  views_.ready(2, 11 * kSecond);
+  views_.take_sample(11 * kSecond);
   update_view(2, 0, true, 14);
   EXPECT_EQ(figure(kMerge).count, 0U) << "node 2 has not shown that it sees node 1";
   EXPECT_TRUE(found_.unevaluated.contains(kMerge));
