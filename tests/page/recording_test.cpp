@@ -333,9 +333,10 @@ TEST(Traffic, HasEachMessageWithAnyBytes) {
 TEST(Traffic, MasksASecretBeforeThePageIsPacked) {
   Shown shown("cluster.nodes = 2\n");
   shown.scenario.programs.command = "serve";
-  register_secrets({"Zk3mQ9xTb7LwP2vRc8Nd"});
+  const std::string secret = "Zk3mQ9xTb7LwP2vR" + std::string(4, 'c');
+  register_secrets({secret});
   shown.outcome.programs.emplace().run_log = std::make_shared<metrics::RunLog>(
-      metrics::RunLog{.messages = {{.from = "n0", .to = "n1", .body = "is Zk3mQ9xTb7LwP2vRc8Nd."}}});
+      metrics::RunLog{.messages = {{.from = "n0", .to = "n1", .body = "is " + secret + "."}}});
   engine::Observer nobody;
   const report::Result result = {shown.scenario, shown.outcome, {}};
   const Json recording =

@@ -102,7 +102,7 @@ TEST_F(Unseen, AForbiddenLineDoesNotWaitInTheBufferOfARuntime) {
 
 TEST_F(Unseen, ALogThatEndsWithinALineMayHideAForbiddenOne) {
   expect(run("cuts", "nodes.forbid = 'BUG'"), 2, "ends in the middle of a line");
-  expect(run("dots", "nodes = { forbid = 'BUG', silent_log = true }"), 0);
+  expect(run("dots", "nodes.forbid = 'BUG'\nnodes.silent_log = true"), 0);
 }
 
 TEST_F(Unseen, AnAssertionIsSeenOrGivesNoPass) {

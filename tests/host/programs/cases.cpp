@@ -389,7 +389,8 @@ void connect_to_full_queue(const std::string& name, int type) {
   SHOW(join(made(socket(AF_UNIX, type | SOCK_NONBLOCK, 0))));
   const int hasty = made(socket(AF_UNIX, type, 0));
   const int patient = made(socket(AF_UNIX, type, 0));
-  timeval timeout = {0, 20'000};
+  // Linux counts this timeout from its last tick, which can be tens of milliseconds old on a busy machine.
+  timeval timeout = {0, 200'000};
   setsockopt(hasty, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
   WAITS(join(hasty));
 
