@@ -107,10 +107,12 @@ std::string title_of(const metrics::Finding& finding) {
 
 std::optional<std::string_view> why_not(const MetricSpec& metric, const scenario::Scenario& scenario) {
   for (const Kind& kind : kinds())
-    if (std::ranges::contains(kind.metrics, metric.name, &MetricSpec::name) && !applies(kind, scenario))
-      return metric.is_loss && scenario::is_map(scenario)
-                 ? "a map overwrites its values; \"converged\" and \"undone == 0\" say that none is lost"
-                 : kind.needs;
+    if (std::ranges::contains(kind.metrics, metric.name, &MetricSpec::name) && !applies(kind, scenario)) {
+      if (metric.is_loss && scenario::is_map(scenario))
+        return R"(a map overwrites its values; "converged" and "undone == 0" say that none is lost)";
+      if (kind.needs.empty()) return std::nullopt;
+      return kind.needs;
+    }
   return std::nullopt;
 }
 
