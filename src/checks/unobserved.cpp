@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <set>
 
@@ -40,6 +41,9 @@ void note_power_failure_damage(const scenario::Scenario& scenario, metrics::Prog
   for (const metrics::Finding& each : run_result.findings_of(kUnsynced)) {
     const MetricSpec* const metric = each.tolerated ? metric_named(each.tolerated->metric) : nullptr;
     if (metric == nullptr || status_of_count(1, *metric, scenario) != FindingStatus::fails) continue;
+    // A wrong membership view does not show that a node is destroyed. The view may only be slow to recover,
+    // since a run does not wait longer for a tolerated finding.
+    if (std::ranges::contains(each.scope.symptoms, metrics::Symptom::peer_view)) continue;
     if (metric->name == kGone || metric->name == kUndone)
       lost_writes += scenario.programs.durable ? 1U : 0U;
     else if (!metric->is_loss && metric->name != kDiverged)

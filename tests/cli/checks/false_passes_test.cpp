@@ -21,7 +21,8 @@ class FalsePasses : public WithServers {
 mode, own, peer = os.environ.get('MODE', '').split(), sys.argv[1], sys.argv[2]
 os.chdir(os.environ['NODE_DIR'])
 if 'key' in mode and not os.path.exists('key'): open('key', 'w').write('secret')
-if 'key' in mode and not open('key').read(): sys.exit('the key is empty')
+if 'shuns' in mode: print('alive:', peer, '\ndead: ' + peer if not open('key').read() else '')
+elif 'key' in mode and not open('key').read(): sys.exit('the key is empty')
 journal = open('journal', 'a', 1)
 os.fsync(os.open('.', 0))
 items = set()
@@ -117,6 +118,12 @@ TEST_F(FalsePasses, TheDescriptionSaysWhetherAPowerFailureMayDestroyANode) {
   expect_end(run("key repairs", power), 2, "1 node did not recover from a loss of power");
   expect_end(run("key repairs", power + "nodes.durable = false"), 2, "did not recover");
   expect_end(run("key repairs", power + "expect = [{ that = 'unsynced == 0', severity = 'warn' }]"), 0);
+}
+
+TEST_F(FalsePasses, AWrongViewAfterAPowerFailureIsNoDestroyedNode) {
+  expect_end(run("key shuns repairs", R"~(nodes.members = { log = '^alive: (\S+)', gone = '^dead: (\S+)' }
+fault = [{ kind = 'power-off', nodes = 1, at = '3s', restart_after = '1s' }])~"),
+             0, "lost power");
 }
 
 TEST_F(FalsePasses, APartitionAfterTheLastWriteHasTestedNothing) {
