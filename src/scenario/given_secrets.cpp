@@ -273,7 +273,8 @@ std::string concealed_variation(const std::string& setting) {
 }
 
 Settings concealed_row(Settings row) {
-  for (auto& [key, value] : row) value = concealed_variation(key + '=' + value).substr(key.size() + 1);
+  for (auto& [key, value] : row)
+    value = concealed_variation(fmt::format("{}={}", key, value)).substr(key.size() + 1);
   return row;
 }
 

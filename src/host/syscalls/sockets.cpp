@@ -156,6 +156,7 @@ int socket_option(const File& file, int option) {
 /// Connects Hearsay's socket `probe` to a path or an abstract name that the process uses. Returns 0 or an
 /// errno.
 int connect_probe(const Syscall& call, const Descriptor& probe, std::string name) {
+  if (probe.number() < 0) return EBADF;
   Descriptor place;  // The path through /proc may be too long for a `sockaddr`, so a descriptor is used.
   if (!name.starts_with('\0')) {
     place = Descriptor(open(call.reachable(name).c_str(), O_PATH | O_CLOEXEC));
