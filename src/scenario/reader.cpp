@@ -73,6 +73,9 @@ class ScenarioReader {
     read_publish(section(keys_.publish));
     if (has_programs) check_programs(scenario_, top_, problems_);
     read_run(section(keys_.run));
+    // A file that Hearsay has written has `format`. A kept test from before that key has only `exact_seed`.
+    scenario_.publish.has_planned_versions = !scenario_.publish.has_default_versions &&
+                                             (top_.find("format") != nullptr || scenario_.run.exact_seed);
     if (has_programs) plan_default_writes();
     read_steps(schedule(), problems_);
     scenario_.clients = read_clients(section(keys_.clients), scenario_, top_, known_);
@@ -226,7 +229,6 @@ class ScenarioReader {
     else
       fields.read(keys.versions, publish.versions);
     publish.has_default_versions = fields.find("versions") == nullptr && !known_.endless;
-    publish.has_planned_versions = !publish.has_default_versions && top_.find("format") != nullptr;
     fields.read(keys.interval, publish.interval, context_);
     if (fields.read(keys.extra, publish.extra) && !scenario_.programs.command.empty())
       problems_.push_back(

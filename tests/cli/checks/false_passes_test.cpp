@@ -136,6 +136,7 @@ TEST_F(FalsePasses, TheFaultsOfASavedScenarioNeedMeetNoWrite) {
   const std::string late = "fault = [{ kind = 'partition', between = [0, 1], at = '4s', for = '2s' }]\n";
   expect_end(run("", late + "format = 2"), 0);
   expect_end(run("", late + "format = 1"), 0);
+  expect_end(run("", late + "run.exact_seed = 1"), 0);
 }
 
 TEST_F(FalsePasses, ALogThatWasNotSeenIsNotChecked) {
