@@ -92,14 +92,17 @@ TEST(SecretMask, LeavesOwnWordsAndFiguresInAReport) {
   EXPECT_EQ(masked_by("1000", "1000 runs", Scope::report), "1000 runs");
   EXPECT_EQ(masked_by("node 1", "cut off node 1", Scope::report), "cut off node 1");
   EXPECT_EQ(masked_by("UTF-8", "encoding='UTF-8'", Scope::report), "encoding='UTF-8'");
-  EXPECT_EQ(masked_by("4711471", "14711471 4711471", Scope::report), "14711471 ***");
-  const std::string word = fmt::format("{0}{1}{0}", "zu", "quok");  // A literal would be in this executable.
+  // These secrets are computed, since a literal would be a word of this executable.
+  const std::string number = fmt::format("{0}{1}{0}", "471", "1");
+  EXPECT_EQ(masked_by(number, fmt::format("1{0} {0}", number), Scope::report), "14711471 ***");
+  const std::string word = fmt::format("{0}{1}{0}", "zu", "quok");
   EXPECT_EQ(masked_by(word, "is " + word, Scope::report), "is ***");
 }
 
 TEST(SecretMask, LeavesThePathOfAnExistingFileInAReport) {
-  EXPECT_EQ(masked_by("proc/1", "see /proc/1/status. or /proc/1/missing", Scope::report),
-            "see /proc/1/status. or /***/missing");
+  const std::string secret = fmt::format("{}{}", "elf/", "stat");  // A literal would be an own word.
+  EXPECT_EQ(masked_by(secret, fmt::format("see /proc/s{0}us. or /proc/s{0}ue", secret), Scope::report),
+            fmt::format("see /proc/s{}us. or /proc/s***ue", secret));
 }
 
 }  // namespace

@@ -117,7 +117,7 @@ class Inspection {
     static const std::regex prints(
         R"(^(cstdio|stdio\.h|iostream|unistd\.h|fmt/(os|ostream|printf|color)\.h)$)");
     static const std::regex starts(
-        R"(^((sim|http_nodes|host|discovery)/.*|harness/(?!questions\.hpp).*|runner/(local|worlds|interrupt)\.hpp)$)");
+        R"(^((sim|http_nodes|host|discovery)/.*|harness/(?!follow_ups\.hpp).*|runner/(local|worlds|interrupt)\.hpp)$)");
     static const std::regex call(R"(\b(v?print|f?printf|f?puts|perror)\(|std::(cout|cerr|clog)\b)");
     for (const Include& include : includes_of(source))
       if (std::regex_match(include.path, prints) || std::regex_match(include.path, starts))
