@@ -20,11 +20,12 @@ void Disk::follow_syncs(Tick now) {
   if (!cache_) cache_.emplace(directory_, now);
 }
 
-std::string Disk::lose_power(Tick now, bool syncs_first) {
+std::string Disk::lose_power(Tick now, bool syncs_first, const std::optional<RandomKey>& tearing) {
   is_mounted_ = false;
   if (!cache_) return "";
   cache_->pass_time(now);
-  if (syncs_first) cache_->sync_all();
+  if (syncs_first) cache_->keep_all();
+  if (tearing) cache_->tear(*tearing);
   return cache_->lose_power([this](const Path& old, const Path& copy) {
     times_.hand_over(identity_of_file(old), identity_of_file(copy));
   });

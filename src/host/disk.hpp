@@ -53,7 +53,8 @@ class Disk {
 
   /// Simulates a power failure, and returns a description of the lost data, as `PageCache::lose_power` does.
   /// With `syncs_first`, all files are synced beforehand, so only the machine's memory is lost.
-  std::string lose_power(Tick now, bool syncs_first);
+  /// With `tearing`, a random part of the unsynced data survives, which is drawn with that key.
+  std::string lose_power(Tick now, bool syncs_first, const std::optional<RandomKey>& tearing = {});
   void wipe();
 
   // ---- Use by programs.

@@ -3,6 +3,7 @@
 // The state of the simulated machine that a node sees: its processes, threads, timers and clock. The handlers
 // in syscalls/ change this state, and the `Supervisor` decides which thread runs next.
 
+#include <sys/resource.h>
 #include <sys/stat.h>
 
 #include <array>
@@ -32,6 +33,7 @@
 namespace hearsay::host {
 
 class Disk;
+class DiskFaults;
 class ProcessTable;
 namespace net {
 class Stack;
@@ -81,6 +83,12 @@ struct ChangedPath {
   std::array<timespec, 2> times = {{{0, UTIME_OMIT}, {0, UTIME_OMIT}}};
 };
 
+/// A process whose limit on file sizes is lowered for one write. See syscalls/disk_faults.cpp.
+struct ShortWrite {
+  pid_t process;
+  rlimit usual_limit;
+};
+
 struct Machine {
   StreamEnd& standard;  ///< The node's standard input and output.
   Descriptor listener;  ///< The seccomp listener, which reports trapped calls.
@@ -102,7 +110,9 @@ struct Machine {
   /// Set if a virtual socket has had an event since the node became idle.
   std::shared_ptr<bool> has_news = std::make_shared<bool>();
 
-  // The next four fields are copies of those in `NodeSetup`.
+  // The next six fields are copies of those in `NodeSetup`.
+  DiskFaults* disk_faults = nullptr;
+  bool is_exposed_writer = false;
   std::vector<Stall> stalls = {};
   Boot boot = {};
   bool traps_files = false;
@@ -169,6 +179,7 @@ struct Machine {
   /// at the next intercepted call, since only then is the result visible.
   std::vector<PendingSync> syncs = {};
   std::vector<ChangedPath> changed_paths = {};
+  std::optional<ShortWrite> short_write = {};
   std::string bound = {};  ///< The path to which the kernel's current call binds a Unix socket, or empty.
 
   /// The recent truncations, by canonical path.

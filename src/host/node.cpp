@@ -30,6 +30,7 @@
 #include "host/process_table.hpp"
 #include "host/real_time_calls.hpp"
 #include "host/supervisor.hpp"
+#include "host/syscalls/disk_faults.hpp"
 #include "host/tracer.hpp"
 #include "host/used_files.hpp"
 
@@ -200,6 +201,8 @@ void Node::launch(Tick now) {
               setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->machine().stalls = setup_.stalls;
+  supervisor_->machine().disk_faults = setup_.disk_faults;
+  supervisor_->machine().is_exposed_writer = setup_.is_exposed_writer;
   supervisor_->machine().boot = setup_.boot;
   supervisor_->machine().traps_files = setup_.traps_files;
   supervisor_->machine().keeps_counters = setup_.keeps_counters;
@@ -269,13 +272,15 @@ void Node::step_clock(Duration step) {
 
 void Node::set_stalls(std::vector<Stall> stalls) {
   setup_.stalls = std::move(stalls);
-  if (!supervisor_) return;
+  if (supervisor_) supervisor_->machine().stalls = setup_.stalls;
+  end_delays_of_calls();
+}
+
+void Node::end_delays_of_calls() {
+  if (!supervisor_ || !setup_.stalls.empty() || has_disk_faults(supervisor_->machine())) return;
   Machine& machine = supervisor_->machine();
-  machine.stalls = setup_.stalls;
-  // No fault that delays system calls is active any more, so resume the threads that such a fault is
-  // delaying.
   for (const auto& thread : machine.threads)
-    if (thread->is_stalled && machine.stalls.empty()) {
+    if (thread->is_stalled) {
       thread->wait.until = machine.now;
       *machine.has_news = true;
     }

@@ -26,6 +26,7 @@
 namespace hearsay::host {
 
 class Disk;
+class DiskFaults;
 struct Machine;
 class ProcessTable;
 class RealTimeCalls;
@@ -95,6 +96,11 @@ struct NodeSetup {
   /// startup, before the program first becomes idle, counts four times, since a starting program computes
   /// more between calls.
   std::uint64_t* calls = nullptr;
+
+  DiskFaults* disk_faults = nullptr;  ///< For a server: the faults of its disk, which must outlive it.
+
+  /// For a client command: whether it makes a write that faults may hit. See `net::Socket::expose_as_writer`.
+  bool is_exposed_writer = false;
 };
 
 /// One program with all its child processes. It can be started again after it was killed or has ended.
@@ -171,6 +177,10 @@ class Node {
 
   /// Replaces `NodeSetup::stalls`.
   void set_stalls(std::vector<Stall> stalls);
+
+  /// Ends the delays of system calls, unless a `stall` or `disk` fault is still active. Call this when one
+  /// ends.
+  void end_delays_of_calls();
 
   /// In virtual time: freezes the running program permanently, in the middle of its work. It freezes after
   /// the first write to standard output for which `stops` returns true.

@@ -65,19 +65,35 @@ void OldBytes::forget(off_t from, off_t to) {
   pieces_.erase(pieces_.lower_bound(from), pieces_.lower_bound(to));
 }
 
-std::uint64_t OldBytes::count_changed(int file) const {
-  std::uint64_t count = 0;
+void OldBytes::forget(const OldBytes& other) {
+  for (const auto& [from, piece] : other.pieces_) forget(from, piece.end);
+}
+
+void OldBytes::add_missing(OldBytes other) {
+  other.forget(*this);
+  pieces_.merge(other.pieces_);
+}
+
+void OldBytes::for_each_change(int file, const std::function<void(off_t)>& each) const {
   for (const auto& [from, piece] : pieces_) {
     if (piece.bytes.empty()) {
-      read_data(file, from, piece.end, [&](off_t, const std::string& now) {
-        count += now.size() - static_cast<std::size_t>(std::ranges::count(now, '\0'));
+      read_data(file, from, piece.end, [&](off_t at, const std::string& now) {
+        for (std::size_t i = now.find_first_not_of('\0'); i < now.size();
+             i = now.find_first_not_of('\0', i + 1))
+          each(at + static_cast<off_t>(i));
       });
       continue;
     }
     std::string now = piece.bytes;
     std::ignore = pread(file, now.data(), now.size(), from);
-    for (std::size_t i = 0; i < now.size(); ++i) count += now[i] != piece.bytes[i] ? 1 : 0;
+    for (std::size_t i = 0; i < now.size(); ++i)
+      if (now[i] != piece.bytes[i]) each(from + static_cast<off_t>(i));
   }
+}
+
+std::uint64_t OldBytes::count_changed(int file) const {
+  std::uint64_t count = 0;
+  for_each_change(file, [&count](off_t) { ++count; });
   return count;
 }
 

@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 
@@ -15,7 +16,20 @@ class OldBytes {
   /// Saves the current content of the open `file` in [from, to), except where older content is already saved.
   void save(int file, off_t from, off_t to);
   void forget(off_t from, off_t to);
+  void forget(const OldBytes& other);  ///< Forgets the ranges that `other` has saved.
   bool is_empty() const { return pieces_.empty(); }
+
+  /// Records that the bytes in [from, to), which must not be saved yet, were zero.
+  void save_zeros(off_t from, off_t to) {
+    if (from < to) pieces_[from] = {to, ""};
+  }
+
+  /// Adds the content of `other`, except where older content is already saved.
+  void add_missing(OldBytes other);
+
+  /// Calls `each` with the offset of each saved byte that differs from the current content of `file`, in
+  /// order.
+  void for_each_change(int file, const std::function<void(off_t)>& each) const;
 
   /// Returns how many saved bytes differ from the current content of `file`. Bytes beyond its end do not
   /// count.

@@ -1,5 +1,6 @@
 #include "host/page_cache.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -8,8 +9,11 @@
 
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
+#include "base/formatting.hpp"
 
 namespace hearsay::host {
+
+constexpr off_t kPage = 4'096;
 
 PageCache::PageCache(NodeDirectory directory, Tick now)
     : directory_(std::move(directory)),
@@ -33,6 +37,9 @@ void PageCache::before_write(const std::filesystem::path& path, ByteRange bytes)
   const ino_t file = status_of_file(path).st_ino;
   if (next_durable_) next_durable_->before_write(file, bytes);
   durable_.before_write(file, bytes);
+  if (const auto failed = failed_syncs_.find(file); failed != failed_syncs_.end())
+    failed->second.on_disk.forget(bytes.from / kPage * kPage,
+                                  std::min(bytes.to - 1, ByteRange().to - kPage) / kPage * kPage + kPage);
 }
 
 void PageCache::before_mapping(const std::filesystem::path& path) {
@@ -66,14 +73,46 @@ void PageCache::resize(const std::filesystem::path& path, off_t length) {
   if (const ino_t file = status_of_file(path).st_ino) resized_[file] = length;
 }
 
+void PageCache::fail_sync(const std::filesystem::path& path) {
+  const ino_t file = status_of_file(path).st_ino;
+  OldBytes on_disk = durable_.undo_log_of(path);
+  // The writes to a mapped file are not seen, so its pages may be dirty again at any time.
+  if (on_disk.is_empty() || mapped_.contains(file)) return;
+  FailedSync& failed = failed_syncs_[file];
+  if (!failed.file) failed.file = Descriptor(open(path.c_str(), O_RDWR | O_CLOEXEC));
+  failed.on_disk.add_missing(std::move(on_disk));
+}
+
+void PageCache::tear(const RandomKey& key) {
+  durable_.tear(key, [this](const std::filesystem::path& path) { return directory_.name_of(path); });
+}
+
+/// Restores the bytes whose sync has failed, and returns a description of each such loss.
+std::vector<std::string> PageCache::undo_failed_syncs() {
+  std::set<std::string> losses;
+  for (auto& [number, failed] : std::exchange(failed_syncs_, {})) {
+    std::error_code error;
+    const std::filesystem::path path = std::filesystem::read_symlink(failed.file.path(), error);
+    if (error || status_of_file(path).st_ino != number) continue;  // The file has been deleted.
+    // The bytes that are not durable anyway are left to `SyncedData::restore`.
+    failed.on_disk.forget(durable_.undo_log_of(path));
+    if (const std::uint64_t count = failed.on_disk.count_changed(failed.file.number());
+        count > 0 && failed.on_disk.write_back(failed.file.number()))
+      losses.insert(fmt::format("{} of {} whose sync had failed", format_count(count, "byte"),
+                                quoted_output(directory_.name_of(path))));
+  }
+  return {losses.begin(), losses.end()};
+}
+
 std::string PageCache::lose_power(const SyncedData::Replaced& replaced) {
   constexpr std::size_t kMaxNamed = 3;
   if (!durable_.error().empty())
     throw CannotRun(fmt::format(
         "a node cannot lose power, since Hearsay could not keep each of its synced files open: {}",
         durable_.error()));
-  std::vector<std::string> losses =
-      durable_.losses([this](const std::filesystem::path& path) { return directory_.name_of(path); });
+  std::vector<std::string> losses = undo_failed_syncs();
+  losses.append_range(
+      durable_.losses([this](const std::filesystem::path& path) { return directory_.name_of(path); }));
   if (losses.empty()) return "";
   durable_.restore(replaced);
   next_durable_.reset();

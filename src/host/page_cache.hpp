@@ -47,12 +47,34 @@ class PageCache {
   /// that length durable.
   void resize(const std::filesystem::path& path, off_t length);
 
+  /// Records that a sync of the file has failed. Linux then counts the unsynced pages as clean, so no later
+  /// sync or writeback makes them durable, unless the program writes to them again.
+  void fail_sync(const std::filesystem::path& path);
+
+  /// Makes all data durable, even if its sync has failed.
+  void keep_all() {
+    failed_syncs_.clear();
+    sync_all();
+  }
+
+  /// Lets a random part of the unsynced data survive: see `SyncedData::tear`. Call this just before
+  /// `lose_power`.
+  void tear(const RandomKey& key);
+
   /// Discards all data on the disk that was not synced. No program may be using the disk. Returns a
   /// description of the loss, such as `the last 9 bytes of "journal"`, or an empty string if nothing was
   /// lost. Throws `CannotRun` if it cannot restore the synced state exactly.
   std::string lose_power(const SyncedData::Replaced& replaced = {});
 
  private:
+  /// The bytes of a file whose sync has failed, with the content that the disk really has there.
+  struct FailedSync {
+    Descriptor file;
+    OldBytes on_disk;
+  };
+
+  std::vector<std::string> undo_failed_syncs();
+
   NodeDirectory directory_;
   std::set<ino_t> mapped_;
   SyncedData durable_;  // The state that a power failure would leave.
@@ -61,6 +83,7 @@ class PageCache {
   std::optional<SyncedData> next_durable_;
   Tick snapshot_time_;
   std::map<ino_t, off_t> resized_;
+  std::map<ino_t, FailedSync> failed_syncs_;
 };
 
 }  // namespace hearsay::host

@@ -20,6 +20,7 @@
 #include "host/next_call.hpp"
 #include "host/process_table.hpp"
 #include "host/syscalls/disk.hpp"
+#include "host/syscalls/disk_faults.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/network/network.hpp"
 #include "host/syscalls/table.hpp"
@@ -167,7 +168,8 @@ bool Supervisor::handle_immediately(Thread& thread, const seccomp_notif& call) {
   const TrappedCall& row = trapped_call(call.data.nr, machine_.network != nullptr);
   immediate_calls_ = is_immediate(machine_, row, call.data) ? immediate_calls_ + 1 : 0;
   if (immediate_calls_ == 0 || immediate_calls_ > kMaxInARow || thread.process->may_be_new() ||
-      thread.state != Thread::State::running)
+      thread.state != Thread::State::running ||
+      (row.files != OnFiles::immediate && has_disk_faults(machine_)))
     return false;
   if (immediate_calls_ % kSome == 0) {
     throw_if_abandoned();
@@ -251,14 +253,18 @@ void Supervisor::handle(Thread& thread) {
   note_bound_socket(machine_);
   take_passed_files(machine_);
   signal_owners(machine_);
-  if (const Nanos stall = std::exchange(thread.is_stalled, false) ? 0 : stall_before(row); stall > 0) {
+  if (const Nanos stall =
+          std::exchange(thread.is_stalled, false) ? 0 : stall_before(row) + plan_disk_faults(call);
+      stall > 0) {
     thread.is_stalled = true;
     thread.process->output.add_stall(stall);
     return settle(thread, SyscallResult::wait({.until = call.after(stall)}));
   }
   machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
-  if (!machine_.has_stopped) track_write(call);
-  settle(thread, machine_.has_stopped ? SyscallResult::wait({}) : row.handle(call));
+  if (machine_.has_stopped) return settle(thread, SyscallResult::wait({}));
+  if (const std::optional<SyscallResult> failure = apply_disk_error(call)) return settle(thread, *failure);
+  track_write(call);
+  settle(thread, row.handle(call));
 }
 
 // ---- Completing calls.
@@ -346,7 +352,7 @@ bool Supervisor::schedule_next_thread(const Thread* not_to) {
 }
 
 bool Supervisor::try_to_run(Thread& thread) {
-  // Not even a signal ends the delay that a `stall` fault has imposed on a call.
+  // Not even a signal ends the delay that a fault has imposed on a call.
   if (thread.is_stalled && thread.wait.until > machine_.now) return false;
   if (thread.state == Thread::State::unhandled || thread.is_stalled) {
     ++events_;

@@ -274,7 +274,44 @@ void SyncedData::forget(ino_t file) {
   kept_.erase(found);
 }
 
+OldBytes SyncedData::undo_log_of(const fs::path& path) const {
+  struct stat is = {};
+  if (stat(path.c_str(), &is) != 0 || !S_ISREG(is.st_mode)) return {};
+  const auto known = kept_.find(is.st_ino);
+  OldBytes old = known == kept_.end() ? OldBytes() : known->second.overwritten;
+  old.save_zeros(known == kept_.end() ? 0 : known->second.length, is.st_size);
+  return old;
+}
+
 // ---- Power failure.
+
+void SyncedData::tear(const RandomKey& key, const Name& name) {
+  for (const auto& [root, number] : roots_)
+    walk(root, [&](const fs::path& path) {
+      if (S_ISREG(status_at(path).st_mode)) tear_file(path, key.with(name(path)));
+    });
+}
+
+void SyncedData::tear_file(const fs::path& path, const RandomKey& key) {
+  constexpr off_t kSector = 512;
+  const struct stat is = status_at(path);
+  const auto known = kept_.find(is.st_ino);
+  const off_t length = known == kept_.end() ? 0 : known->second.length;
+  if (known != kept_.end()) {
+    OldBytes& old = known->second.overwritten;
+    std::set<off_t> sectors;
+    old.for_each_change(open_to_read(known->second.handle).number(),
+                        [&](off_t at) { sectors.insert(sectors.end(), at / kSector); });
+    for (const off_t sector : sectors)
+      if (key.with(static_cast<std::uint64_t>(sector)).block(0, 0, 0, 0)[0] % 2 == 0)
+        old.forget(sector * kSector, (sector + 1) * kSector);
+  }
+  if (is.st_size <= length) return;
+  const off_t first = length / kSector;
+  const auto appended = static_cast<std::uint64_t>((is.st_size - 1) / kSector - first + 1);
+  const auto kept = static_cast<off_t>(scaled(appended + 1, key.block(0, 0, 0, 0)[0]));
+  if (kept > 0) sync(path, {length, (first + kept) * kSector});
+}
 
 void SyncedData::compare(const Kept& directory, const fs::path& path, const Name& name_of,
                          std::vector<std::string>& losses) const {

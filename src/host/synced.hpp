@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/random.hpp"
 #include "host/descriptor.hpp"
 #include "host/old_bytes.hpp"
 
@@ -47,10 +48,19 @@ class SyncedData {
   /// Makes the new directory `copy` inherit the synced state of `old`, as if `old` had been renamed.
   void hand_over(const std::filesystem::path& old, const std::filesystem::path& copy);
 
+  /// Returns the durable content of the bytes of a regular file that are not synced. Appended bytes count as
+  /// zeros.
+  OldBytes undo_log_of(const std::filesystem::path& path) const;
+
   /// `losses` describes each change that is not durable, such as `the last 9 bytes of "journal"`. `name`
   /// converts a path to the name to show to users.
   using Name = std::function<std::string(const std::filesystem::path&)>;
   std::vector<std::string> losses(const Name& name) const;
+
+  /// Makes a random part of each file's unsynced bytes durable, in whole sectors: any of the overwritten
+  /// ones, and a prefix of the appended ones, as in ext4. The draws depend only on `key` and on the `name` of
+  /// the file.
+  void tear(const RandomKey& key, const Name& name);
 
   /// `restore` rolls the directories back to their durable state, after which this object must not be used.
   /// It calls `replaced` for each file or directory that it replaces with a copy.
@@ -81,6 +91,7 @@ class SyncedData {
   void keep_names(ino_t directory, const std::filesystem::path& path);
   void drop(const Place& place, ino_t file);
   void forget(ino_t file);
+  void tear_file(const std::filesystem::path& path, const RandomKey& key);
   void compare(const Kept& directory, const std::filesystem::path& path, const Name& name_of,
                std::vector<std::string>& losses) const;
   struct Rebuilt;

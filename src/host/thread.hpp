@@ -89,8 +89,10 @@ struct Thread {
   std::uint64_t clock_reads = 0;  ///< The consecutive clock reads, up to and including the current call.
   std::uint64_t earlier_clock_reads = 0;  ///< The value of `clock_reads` before the current call.
   bool has_signal = false;                ///< Whether a signal handler will run when its call ends.
-  /// Whether a `stall` fault delays the thread's system call until `wait.until`, before any handler sees it.
+  /// Whether the fault `stall` or `disk` delays the thread's call until `wait.until`, before any handler sees
+  /// it.
   bool is_stalled = false;
+  int disk_error = 0;         ///< The errno with which the fault `disk` will fail the current call, or 0.
   bool is_set_aside = false;  ///< Whether a debugger has interrupted its call. See debugger.cpp.
   bool is_sysmon = false;     ///< Whether it is Go's monitor thread.
   /// When the thread began to wait to open a file that the node's server is rewriting. See

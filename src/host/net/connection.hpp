@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/time.hpp"
+#include "host/net/pieces.hpp"
 #include "host/net/port_claim.hpp"
 #include "host/net/tcp.hpp"
 
@@ -18,6 +19,7 @@ struct Connection {
   Address local;
   Address remote;
   bool is_of_client = false;
+  WriterRole writer = WriterRole::none;  ///< For the packets that this end sends.
   Socket* socket = nullptr;
   /// Whether this is an incoming connection whose handshake is not yet complete.
   bool seeks_listener = false;
@@ -32,7 +34,7 @@ struct Connection {
   struct Seen {
     std::size_t unread = 0;
     bool is_writable = true;
-    bool peer_has_finished = false;
+    bool is_at_end = false;
     Tcp::State state = Tcp::State::syn_sent;
   } seen = {};
 
@@ -41,8 +43,21 @@ struct Connection {
   /// When the program began to wait for data without a timeout. `kNever` if it has sent or received since.
   Tick waits_since = kNever;
 
+  Pieces pieces = {};
+
+  /// Set once a proxy has taken over the connection: see `Stack::intercept`. It holds the proxy's response
+  /// until that is sent.
+  std::optional<std::string> proxy_response = {};
+
+  /// `readable` returns the bytes that the program can read now, and `is_at_end` whether the peer's FIN
+  /// follows them.
+  std::string_view readable() const { return tcp.unread().substr(0, tcp.unread().size() - pieces.held()); }
+  bool is_at_end() const { return tcp.peer_has_finished() && pieces.held() == 0; }
+
   bool is_writable() const { return tcp.space() >= tcp.send_buffer() / 3; }
-  bool is_over() const { return tcp.state() == Tcp::State::closed || tcp.state() == Tcp::State::time_wait; }
+  bool is_over() const {
+    return (tcp.state() == Tcp::State::closed || tcp.state() == Tcp::State::time_wait) && pieces.held() == 0;
+  }
 };
 
 }  // namespace hearsay::host::net

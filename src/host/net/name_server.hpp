@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/machine_faults.hpp"
 #include "base/name_fault.hpp"
 #include "base/random.hpp"
 #include "base/time.hpp"
@@ -58,11 +59,7 @@ class NameServer {
 
   /// How many lookups were made while a fault was active, and how many of them it affected. `hits()` is keyed
   /// by the fault's id.
-  struct Hits {
-    std::uint64_t eligible = 0;
-    std::uint64_t hit = 0;
-  };
-  const std::map<std::string, Hits>& hits() const { return hits_; }
+  const HitsByFault& hits() const { return hits_; }
 
   /// For each machine, how often other machines have looked up one of its names. Lookups by Hearsay's clients
   /// do not count.
@@ -94,7 +91,7 @@ class NameServer {
   const Directory& address_book_;
   std::list<Open> open_;
   std::map<std::size_t, Hosts> hosts_;
-  std::map<std::string, Hits> hits_;
+  HitsByFault hits_;
   std::map<std::size_t, std::uint64_t> lookups_;
   RandomKey key_{0, "names"};
   // The number of shuffled responses so far, by querying machine and name.

@@ -9,7 +9,8 @@ Packet reset_in_response_to(const Packet& packet) {
           .rst = true,
           .sequence = packet.acknowledged,
           .acknowledged = packet.sequence + packet.bytes.size() + (packet.syn ? 1 : 0),
-          .is_of_client = packet.is_of_client};
+          .is_of_client = packet.is_of_client,
+          .writer = opposite(packet.writer)};
 }
 
 Packet reset_in_place_of(const Packet& packet) {
@@ -19,7 +20,8 @@ Packet reset_in_place_of(const Packet& packet) {
           .rst = true,
           .sequence = packet.sequence,
           .acknowledged = packet.acknowledged,
-          .is_of_client = packet.is_of_client};
+          .is_of_client = packet.is_of_client,
+          .writer = packet.writer};
 }
 
 }  // namespace hearsay::host::net

@@ -13,6 +13,16 @@ namespace hearsay::host::net {
 
 enum class Protocol : std::uint8_t { udp, tcp };
 
+/// Whether a packet comes from, or goes to, a client whose write faults may hit.
+enum class WriterRole : std::uint8_t { none, sender, receiver };
+
+/// Returns the role for the packets in the opposite direction.
+inline WriterRole opposite(WriterRole role) {
+  return role == WriterRole::none     ? role
+         : role == WriterRole::sender ? WriterRole::receiver
+                                      : WriterRole::sender;
+}
+
 /// A UDP datagram or a TCP segment.
 struct Packet {
   Protocol protocol = Protocol::udp;
@@ -46,9 +56,9 @@ struct Packet {
   std::uint32_t vanished = 0;
 
   /// Whether the packet belongs to one of the clients with which Hearsay queries the servers. If it is
-  /// addressed to its own machine, it never passes through the faults, even if the programs' local packets
-  /// do.
+  /// addressed to its own machine, it passes through the faults only if `writer` is set.
   bool is_of_client = false;
+  WriterRole writer = WriterRole::none;
 
   /// The broadcast or multicast address to which the packet was sent. Each machine then gets its own copy,
   /// with its address in `to`.

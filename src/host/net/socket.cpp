@@ -38,6 +38,11 @@ Socket::~Socket() {
   stack_.settle(connection_);
 }
 
+void Socket::expose_as_writer() {
+  writer_ = WriterRole::sender;
+  stack_.has_writers_ = true;
+}
+
 void Socket::set(const Options& options) {
   const bool was_corked = std::exchange(options_, options).is_corked;
   if (was_corked && !options.is_corked && begun_) send("");
@@ -216,7 +221,7 @@ int Socket::connect_stream(const Address& to) {
     return -ENETUNREACH;
   }
   local_ = *source;
-  connection_ = stack_.add_connection({local_, to}, is_of_client_);
+  connection_ = stack_.add_connection({local_, to}, is_of_client_, writer_);
   connection_->socket = this;
   claim_port();
   connection_->tcp.set(options_.tcp);
@@ -244,6 +249,10 @@ std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& 
     begun_.emplace(std::move(all), first_to);
     return std::ssize(bytes);
   }
+  if (connection_ && connection_->proxy_response && connection_->tcp.state() != Tcp::State::closed) {
+    stack_.send_proxy_response(connection_);
+    return std::ssize(bytes);
+  }
   if (!connection_ || connection_->is_over() || connection_->tcp.is_finished()) return -EPIPE;
   if (is_connecting() || space() == 0) return -EAGAIN;
   const std::size_t count = connection_->tcp.write(bytes, more, stack_.now_);
@@ -265,7 +274,11 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   if (!is_bound_) bind(local_);
   const std::optional<Address> source = source_for(target);
   if (!source || target.port == 0) return -EINVAL;
-  Packet packet = {.from = *source, .to = target, .bytes = std::string(bytes), .is_of_client = is_of_client_};
+  Packet packet = {.from = *source,
+                   .to = target,
+                   .bytes = std::string(bytes),
+                   .is_of_client = is_of_client_,
+                   .writer = writer_};
   packet.time_to_live = target.is_multicast() ? options_.multicast_time_to_live : options_.time_to_live;
   if (target.is_multicast())
     packet.is_on_loopback = options_.multicasts_on_loopback.value_or(
@@ -327,12 +340,12 @@ Socket::Received Socket::receive(std::size_t max, bool peeks) {
   if (protocol_ == Protocol::udp) return receive_datagram(max, peeks);
   if (!connection_) return {.error = -ENOTCONN};
   Tcp& tcp = connection_->tcp;
-  if (tcp.unread().empty()) {
-    if (tcp.peer_has_finished()) return {};
+  if (connection_->readable().empty()) {
+    if (connection_->is_at_end()) return {};
     if (const int error = take_error()) return {.error = -error};
     return {.error = connection_->is_over() || reads_no_more_ ? 0 : -EAGAIN};
   }
-  Received received = {.bytes = std::string(tcp.unread().substr(0, max))};
+  Received received = {.bytes = std::string(connection_->readable().substr(0, max))};
   received.size = received.bytes.size();
   if (peeks) return received;
   tcp.read(received.size, stack_.now_);
@@ -391,7 +404,7 @@ short Socket::events() const {
     events = is_listening_ ? given(!waiting_.empty(), kIn) : kOut | POLLHUP;
   } else if (!is_connecting()) {
     const Tcp& tcp = connection_->tcp;
-    events |= given(!tcp.unread().empty(), kIn) | given(tcp.peer_has_finished(), kEnd);
+    events |= given(!connection_->readable().empty(), kIn) | given(connection_->is_at_end(), kEnd);
     events |= given(connection_->is_writable() || tcp.is_finished(), kOut) | given(tcp.error() != 0, POLLERR);
     events |= given(connection_->is_over() || (tcp.is_finished() && (events & POLLRDHUP) != 0),
                     kEnd | kOut | POLLHUP);
@@ -402,7 +415,7 @@ short Socket::events() const {
 int Socket::take_error() { return connection_ ? connection_->tcp.take_error() : std::exchange(error_, 0); }
 
 std::size_t Socket::unread() const {
-  if (connection_) return connection_->tcp.unread().size();
+  if (connection_) return connection_->readable().size();
   return datagrams_.empty() ? 0 : datagrams_.front().bytes.size();
 }
 

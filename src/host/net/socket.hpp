@@ -61,6 +61,10 @@ class Socket {
   Socket(const Socket&) = delete;
   Socket& operator=(const Socket&) = delete;
 
+  /// Marks the socket of a client that makes a write. Its packets then leave through `Stack::take_packets`
+  /// even if they are for its own machine, so that faults can hit them. Call this before the socket is used.
+  void expose_as_writer();
+
   int bind(Address address);
   int listen(int backlog);
 
@@ -161,6 +165,7 @@ class Socket {
   Protocol protocol_;
   bool is_v6_;
   bool is_of_client_;
+  WriterRole writer_ = WriterRole::none;
   Options options_;
   Address local_;
   bool is_bound_ = false;

@@ -14,6 +14,9 @@ constexpr std::uint16_t kPortOfDns = 53;
 constexpr std::size_t kSegmentOfEthernet = 1'448;
 constexpr std::size_t kSegmentOfLoopback = 65'483;
 
+/// The source of stray connections. The address is reserved for documentation (RFC 5737).
+Address address_outside() { return Address::v4({198, 51, 100, 1}); }
+
 std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}", port); }
 
 }  // namespace
@@ -29,6 +32,7 @@ void Stack::run(Tick now) {
   if (name_port_ && name_port_->next() <= now_) loop_back();
   while (next_of_tcp() <= now_) {
     const std::shared_ptr<Connection> connection = connections_.at(timers_.begin()->second);
+    if (connection->pieces.next() <= now_) connection->pieces.release_one(now_);
     connection->tcp.expire(now_);
     settle(connection);
   }
@@ -38,6 +42,15 @@ void Stack::run(Tick now) {
 
 std::shared_ptr<Socket> Stack::open(Protocol protocol, bool is_v6, bool is_of_client) {
   return sockets_ < kMaxSockets ? std::make_shared<Socket>(*this, protocol, is_v6, is_of_client) : nullptr;
+}
+
+std::shared_ptr<Socket> Stack::connect_from_outside(std::uint16_t port) {
+  const Address to = address_book_.address(machine_, port);
+  std::shared_ptr<Socket> socket = accepts_at(to) ? open(Protocol::tcp, false, true) : nullptr;
+  if (!socket) return nullptr;
+  socket->local_ = address_outside();
+  socket->connect(to);
+  return socket;
 }
 
 std::optional<Address> Stack::listener_at(std::uint16_t port) const {
@@ -229,19 +242,37 @@ Socket* Stack::find(Protocol protocol, const Address& to, const Address& from) c
 // ---- Connections.
 
 /// Creates a connection. It replaces an old one with the same addresses, which is in TIME_WAIT.
-std::shared_ptr<Connection> Stack::add_connection(const Ends& ends, bool is_of_client) {
+std::shared_ptr<Connection> Stack::add_connection(const Ends& ends, bool is_of_client, WriterRole writer) {
   if (const auto known = connections_.find(ends); known != connections_.end()) {
     const std::shared_ptr<Connection> old = known->second;
     old->tcp.end();
     settle(old);
   }
-  const Packet blank = {
-      .protocol = Protocol::tcp, .from = ends.first, .to = ends.second, .is_of_client = is_of_client};
+  const Packet blank = {.protocol = Protocol::tcp,
+                        .from = ends.first,
+                        .to = ends.second,
+                        .is_of_client = is_of_client,
+                        .writer = writer};
   Tcp tcp(blank, ++connections_made_ * Tcp::kApart, leaves(blank) ? kSegmentOfEthernet : kSegmentOfLoopback,
           is_of_client || !leaves(blank));
   tcp.recall(round_trips_[ends.second.with_port(0)]);
-  return connections_[ends] =
-             std::make_shared<Connection>(Connection{std::move(tcp), ends.first, ends.second, is_of_client});
+  return connections_[ends] = std::make_shared<Connection>(
+             Connection{std::move(tcp), ends.first, ends.second, is_of_client, writer});
+}
+
+void Stack::intercept(const Packet& request, std::string response, bool awaits_program) {
+  const auto known = connections_.find({request.to, request.from});
+  if (!is_on_ || known == connections_.end() || known->second->proxy_response) return;
+  const std::shared_ptr<Connection> connection = known->second;
+  connection->proxy_response = std::move(response);
+  if (!awaits_program) send_proxy_response(connection);
+}
+
+void Stack::send_proxy_response(const std::shared_ptr<Connection>& connection) {
+  if (connection->tcp.is_finished()) return;
+  connection->tcp.write(connection->proxy_response.value(), false, now_);
+  connection->tcp.finish(now_);
+  settle(connection);
 }
 
 /// Wakes the connection's socket, updates its timer, and sends its packets. Call this after each change of a
@@ -256,10 +287,11 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
     else
       tcp.abort();
   }
-  const Connection::Seen before =
-      std::exchange(connection->seen,
-                    {tcp.unread().size(), connection->is_writable(), tcp.peer_has_finished(), tcp.state()});
-  const bool has_changed = before.state != tcp.state() || before.peer_has_finished != tcp.peer_has_finished();
+  if (tcp.state() == Tcp::State::closed) connection->pieces.release_all();
+  const Connection::Seen before = std::exchange(
+      connection->seen,
+      {connection->readable().size(), connection->is_writable(), connection->is_at_end(), tcp.state()});
+  const bool has_changed = before.state != tcp.state() || before.is_at_end != connection->is_at_end();
   // Remember the round-trip time. The stored value rises immediately, and decays slowly.
   if (has_changed && tcp.state() == Tcp::State::time_wait) {
     Duration& kept = round_trips_[ends.second.with_port(0)];
@@ -269,16 +301,18 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
       refusals_.size() < kMaxSockets)
     refusals_[ends.second] = {now_};
   if (connection->socket != nullptr)
-    connection->socket->wake(has_changed || before.unread < tcp.unread().size(),
+    connection->socket->wake(has_changed || before.unread < connection->readable().size(),
                              has_changed || (!before.is_writable && connection->is_writable()));
 
   if (const auto known = connections_.find(ends);
       known != connections_.end() && known->second == connection) {
     // A connection within this machine loses no packets, so its TIME_WAIT only has to hold the port. That
     // needs no timer, and the connection is removed early.
-    const bool loses_packets = leaves({.to = ends.second, .is_of_client = connection->is_of_client});
+    const bool loses_packets =
+        leaves({.to = ends.second, .is_of_client = connection->is_of_client, .writer = connection->writer});
     const bool is_gone = loses_packets ? tcp.state() == Tcp::State::closed : connection->is_over();
-    if (const Tick timer = is_gone ? kNever : tcp.next(); timer != connection->timer) {
+    if (const Tick timer = is_gone ? kNever : std::min(tcp.next(), connection->pieces.next());
+        timer != connection->timer) {
       timers_.erase({std::exchange(connection->timer, timer), ends});
       if (timer != kNever) timers_.emplace(timer, ends);
     }
@@ -311,11 +345,16 @@ void Stack::forget_connections() {
 /// Whether `packet` goes out through `take_packets`, rather than being delivered within this machine.
 bool Stack::leaves(const Packet& packet) const {
   const bool is_of_dns = packet.to.port == kPortOfDns || packet.from.port == kPortOfDns;
-  return !is_own(packet.to) || (loops_out_ && !packet.is_of_client && !is_of_dns);
+  if (!is_own(packet.to)) return !packet.is_of_client || packet.to.ip != address_outside().ip;
+  return !is_of_dns && (packet.writer != WriterRole::none || (loops_out_ && !packet.is_of_client));
 }
 
 void Stack::send(Packet packet) {
   if (!is_on_) return;
+  if (has_writers_ && packet.protocol == Protocol::udp && is_own(packet.to))
+    if (const Socket* const to = find(Protocol::udp, packet.to, packet.from);
+        to != nullptr && to->writer_ != WriterRole::none)
+      packet.writer = WriterRole::receiver;
   if (!leaves(packet)) return looping_.push_back(std::move(packet));
   if (packet.protocol == Protocol::udp) leaving_bytes_ += packet.bytes.size();
   note_contact(packet);
@@ -351,9 +390,9 @@ void Stack::loop_back() {
   is_looping_ = false;
 }
 
-void Stack::receive(const Packet& packet) {
+void Stack::receive(const Packet& packet, Slicing slicing) {
   if (!is_on_ || address_book_.is_old(packet.to)) return;
-  take_in(packet);
+  take_in(packet, slicing);
   loop_back();
 }
 
@@ -365,7 +404,7 @@ bool Stack::is_for_name_server(const Packet& packet) {
   return true;
 }
 
-void Stack::take_in(const Packet& packet) {
+void Stack::take_in(const Packet& packet, Slicing slicing) {
   if (is_for_name_server(packet) && packet.protocol == Protocol::udp)
     return name_port_->take_datagram(packet, now_);
   const bool is_first = packet.syn && packet.acknowledged == 0;
@@ -376,7 +415,9 @@ void Stack::take_in(const Packet& packet) {
   if (const auto known = connections_.find({packet.to, packet.from}); known != connections_.end()) {
     const std::shared_ptr<Connection> connection = known->second;
     if (!is_first || !connection->is_over() || connection->tcp.began_with(packet)) {
+      const std::size_t before = connection->tcp.unread().size();
       connection->tcp.receive(packet, now_);
+      connection->pieces.add(connection->tcp.unread().size() - before, slicing, now_);
       return settle(connection);
     }
   }
@@ -423,7 +464,7 @@ void Stack::take_syn(const Packet& packet) {
   }
   if (listener->waiting_.size() > listener->max_waiting_) return;
   const std::shared_ptr<Connection> connection =
-      add_connection({packet.to, packet.from}, packet.is_of_client);
+      add_connection({packet.to, packet.from}, packet.is_of_client, opposite(packet.writer));
   connection->seeks_listener = true;
   connection->tcp.set(listener->options().tcp);
   connection->tcp.answer(packet, now_);

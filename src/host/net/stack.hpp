@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/slicing.hpp"
 #include "base/time.hpp"
 #include "host/net/directory.hpp"
 #include "host/net/name_port.hpp"
@@ -74,7 +75,20 @@ class Stack {
   };
   const std::optional<Truncation>& truncation() const { return truncation_; }
 
-  void receive(const Packet& packet);
+  /// Delivers a packet from the network. With `slicing`, the program gets its bytes piece by piece.
+  void receive(const Packet& packet, Slicing slicing = {});
+
+  /// Lets a proxy take over the connection on which `request` has just arrived: the peer gets `response` and
+  /// a FIN, and whatever the program writes from now on is discarded. With `awaits_program`, the response is
+  /// sent only at the program's next write.
+  void intercept(const Packet& request, std::string response, bool awaits_program);
+
+  /// Returns a socket that is connecting to `port` from an address outside the cluster. Returns null if
+  /// nothing listens there. Its packets never leave the machine.
+  std::shared_ptr<Socket> connect_from_outside(std::uint16_t port);
+
+  /// Whether `address` belongs to this machine.
+  bool is_own(const Address& address) const;
 
   /// While the power is off, the machine neither sends nor receives. `forget_connections` drops all
   /// connections without notifying the peers, which get an RST when they next send.
@@ -192,7 +206,6 @@ class Stack {
   Tick next_of_tcp() const { return timers_.empty() ? kNever : timers_.begin()->first; }
   bool is_for_name_server(const Packet& packet);
   void note_listener(std::uint16_t port);
-  bool is_own(const Address& address) const;
   Address meant(Protocol protocol, const Address& to) const;
   bool is_claimed(const Socket& by, std::uint16_t port) const;
   bool is_taken_here(const Socket& by, const Address& address) const;
@@ -203,13 +216,14 @@ class Stack {
   std::uint16_t free_port();
   bool is_taken(const Socket& by, const Address& address) const;
   Socket* find(Protocol protocol, const Address& to, const Address& from) const;
-  std::shared_ptr<Connection> add_connection(const Ends& ends, bool is_of_client);
+  std::shared_ptr<Connection> add_connection(const Ends& ends, bool is_of_client, WriterRole writer);
+  void send_proxy_response(const std::shared_ptr<Connection>& connection);
   void settle(const std::shared_ptr<Connection>& connection);
   bool leaves(const Packet& packet) const;
   void send(Packet packet);
   void note_contact(const Packet& packet);
   void loop_back();
-  void take_in(const Packet& packet);
+  void take_in(const Packet& packet, Slicing slicing = {});
   void take_datagram(const Packet& packet);
   void take_syn(const Packet& packet);
 
@@ -218,6 +232,7 @@ class Stack {
   bool loops_out_;
   OneHost* host_ = nullptr;
   bool is_on_ = true;
+  bool has_writers_ = false;  // Whether `Socket::expose_as_writer` has ever been called.
   Tick now_ = 0;
   std::size_t sockets_ = 0;
   // The bound sockets by port. Connections are in `connections_`.

@@ -14,7 +14,6 @@
 #include <cerrno>
 #include <cstdint>
 #include <cstdlib>
-#include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,7 +21,9 @@
 
 #include "base/file_status.hpp"
 #include "host/disk.hpp"
+#include "host/syscalls/disk_faults.hpp"
 #include "host/syscalls/disk_limits.hpp"
+#include "host/syscalls/file_writes.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/paths.hpp"
 #include "host/syscalls/rewrites.hpp"
@@ -32,10 +33,6 @@ namespace {
 
 PageCache* cache_of(const Syscall& call) {
   return call.machine.disk == nullptr ? nullptr : call.machine.disk->cache();
-}
-
-long flags_of(const Syscall& call, int descriptor) {
-  return file_info(call.process.id(), descriptor, "flags:", 8);
 }
 
 // ---- Writes.
@@ -58,70 +55,15 @@ bool stamp_written(const Syscall& call, int descriptor) {
   return *plain->times != nullptr;
 }
 
-struct Write {
-  int descriptor;
-  std::optional<off_t> offset;  // If unset, the descriptor's current offset.
-  std::uint64_t size;
-  int flags = 0;  // The flags of `pwritev2`.
-};
-
-std::uint64_t size_of(const std::vector<Buffer>& buffers) {
-  std::uint64_t size = 0;
-  for (const Buffer& buffer : buffers) size += buffer.size;
-  return size;
-}
-
 /// Reports the byte range of `write` to the page cache. The size is capped, since Linux writes at most 2 GiB
 /// in one call.
-void notify_page_cache(const Syscall& call, PageCache& cache, const Write& write) {
-  const long flags = flags_of(call, write.descriptor);
+void notify_page_cache(const Syscall& call, PageCache& cache, const FileWrite& write) {
   const std::filesystem::path place = place_at(call, write.descriptor);
-  const off_t from = (flags & O_APPEND) != 0 || (write.flags & RWF_APPEND) != 0
-                         ? status_of_file(place).st_size
-                     : write.offset ? *write.offset
-                                    : file_info(call.process.id(), write.descriptor, "pos:", 10);
+  const off_t from = offset_of(call, write);
   const auto size = static_cast<off_t>(std::min<std::uint64_t>(write.size, INT32_MAX));
   if (from < 0 || from > ByteRange().to - size) return;
   cache.before_write(place, {from, from + size});
-  if ((flags & O_DSYNC) != 0 || (write.flags & (RWF_DSYNC | RWF_SYNC)) != 0)
-    call.machine.syncs.push_back({place, from, from + size});
-}
-
-/// Returns the descriptor to which the call writes, or -1 if it is not a write.
-int written_descriptor(const Syscall& call) {
-  switch (call.number()) {
-    case SYS_write:
-    case SYS_writev:
-    case SYS_pwrite64:
-    case SYS_pwritev:
-    case SYS_pwritev2:
-    case SYS_sendfile:
-      return call.integer(0);
-    case SYS_copy_file_range:
-    case SYS_splice:
-      return call.integer(2);
-    default:
-      return -1;
-  }
-}
-
-Write write_in(const Syscall& call, int descriptor) {
-  const auto offset = static_cast<off_t>(call.argument(3));
-  switch (call.number()) {
-    case SYS_write:
-    case SYS_writev:
-      return {descriptor, {}, size_of(buffers_of(call))};
-    case SYS_pwrite64:
-      return {descriptor, offset, call.argument(2)};
-    case SYS_sendfile:
-      return {descriptor, {}, call.argument(3)};
-    case SYS_copy_file_range:
-    case SYS_splice:
-      return {descriptor, offset == 0 ? std::nullopt : std::optional(call.get<off_t>(3)), call.argument(4)};
-    default:
-      return {descriptor, offset < 0 ? std::nullopt : std::optional(offset), size_of(buffers_of(call)),
-              call.number() == SYS_pwritev2 ? call.integer(5) : 0};
-  }
+  if (is_synchronous(call, write)) call.machine.syncs.push_back({place, from, from + size});
 }
 
 /// Handles `ftruncate` and `fallocate`. Besides resizing the file, `fallocate` may zero a range, or shift all
@@ -158,7 +100,7 @@ SyscallResult on_mmap(Syscall& call) {
   check_mapping_is_supported(call, descriptor);
   if ((call.integer(2) & PROT_WRITE) != 0) stamp_written(call, descriptor);
   if (PageCache* const cache = cache_of(call);
-      cache != nullptr && (flags_of(call, descriptor) & O_ACCMODE) == O_RDWR)
+      cache != nullptr && (open_flags_of(call, descriptor) & O_ACCMODE) == O_RDWR)
     cache->before_mapping(place_at(call, descriptor));
   return SyscallResult::go_on();
 }
@@ -185,24 +127,12 @@ SyscallResult on_sync(Syscall& call) {
 
 SyscallResult on_msync(Syscall& call) {
   if (call.machine.disk == nullptr || (call.integer(2) & MS_SYNC) == 0) return SyscallResult::go_on();
-  const auto page = static_cast<std::uint64_t>(getpagesize());
-  std::ifstream maps(fmt::format("/proc/{}/maps", call.process.id()));
-  for (std::string line; std::getline(maps, line);) {
-    char* dash = nullptr;
-    const std::uint64_t begin = std::strtoull(line.c_str(), &dash, 16);
-    const std::uint64_t end = std::strtoull(dash + 1, &dash, 16);
-    const std::uint64_t offset = std::strtoull(dash + sizeof " rw-s", nullptr, 16);
-    const std::uint64_t from = std::max(begin, call.argument(0));
-    const std::uint64_t until = std::min(end, (call.argument(0) + call.argument(1) + page - 1) / page * page);
-    const std::size_t path = line.find('/');
-    if (path == std::string::npos || dash[sizeof " rw-" - 1] != 's' || from >= until) continue;
-    const std::filesystem::path place = place_of(call.machine, call.process.id(), line.substr(path));
+  for (const auto& [seen, bytes] : mapped_ranges_of(call)) {
+    const std::filesystem::path place = place_of(call.machine, call.process.id(), seen);
     call.machine.disk->uses.synced_names.insert(place.filename());
     if (FileTimes::Times* const times = call.machine.disk->times().of(place, true))
       times->modified = times->changed = call.machine.date();
-    if (PageCache* const cache = cache_of(call))
-      cache->sync(place,
-                  {static_cast<off_t>(offset + from - begin), static_cast<off_t>(offset + until - begin)});
+    if (PageCache* const cache = cache_of(call)) cache->sync(place, bytes);
   }
   return SyscallResult::give(0);
 }
@@ -221,12 +151,12 @@ SyscallResult on_io_submit(Syscall& call) {
       call.machine.syncs.push_back({place_at(call, descriptor), 0, ByteRange().to});
     if ((operation == IOCB_CMD_PWRITE || operation == IOCB_CMD_PWRITEV) && stamp_written(call, descriptor) &&
         cache != nullptr)
-      notify_page_cache(
-          call, *cache,
-          {descriptor, request.aio_offset,
-           operation == IOCB_CMD_PWRITE ? request.aio_nbytes
-                                        : size_of(buffers_at(call, request.aio_buf, request.aio_nbytes)),
-           request.aio_rw_flags});
+      notify_page_cache(call, *cache,
+                        {descriptor, request.aio_offset,
+                         operation == IOCB_CMD_PWRITE
+                             ? request.aio_nbytes
+                             : total_size_of(buffers_at(call, request.aio_buf, request.aio_nbytes)),
+                         request.aio_rw_flags});
   }
   return SyscallResult::go_on();
 }
@@ -235,6 +165,7 @@ SyscallResult on_io_submit(Syscall& call) {
 
 void note_last_change(Machine& machine) {
   note_changed_paths(machine);
+  end_short_write(machine);
   for (const PendingSync& each : std::exchange(machine.syncs, {}))
     machine.disk->cache()->sync(each.place, {each.from, each.to});
 }
@@ -242,11 +173,13 @@ void note_last_change(Machine& machine) {
 void track_write(const Syscall& call) {
   const int descriptor = written_descriptor(call);
   if (descriptor < 0 || !stamp_written(call, descriptor)) return;
-  const Write write = write_in(call, descriptor);
+  const FileWrite write = write_in(call, descriptor);
   const bool copies =  // For these calls, the size argument is only an upper bound.
       call.number() == SYS_sendfile || call.number() == SYS_copy_file_range || call.number() == SYS_splice;
   check_space_to_write(call, descriptor, copies ? 1 : std::min<std::uint64_t>(write.size, INT32_MAX));
   if (PageCache* const cache = cache_of(call)) notify_page_cache(call, *cache, write);
+  if (DiskFaults* const faults = call.machine.disk_faults; faults != nullptr && faults->has_abandoned_file())
+    faults->note_write(path_of_descriptor(call.machine, call.process, descriptor));
 }
 
 bool is_stop_before(const Syscall& call, const TrappedCall& row) {
@@ -275,6 +208,8 @@ SyscallFamily disk_calls() {
           about_files(HEARSAY_CALL(pwritev), changes),
           about_files(HEARSAY_CALL(ftruncate), changes, on_resize),
           about_files(HEARSAY_CALL(io_submit), immediate, on_io_submit),
+          about_files(HEARSAY_CALL(statfs), immediate, on_statfs),
+          about_files(HEARSAY_CALL(fstatfs), immediate, on_statfs),
           mapping};
 }
 

@@ -55,10 +55,10 @@ SyscallResult on_new_socket(Syscall& call) {
     return call.integer(2) == IPPROTO_MPTCP
                ? SyscallResult::give(-EPROTONOSUPPORT)
                : note_unsupported("protocols other than UDP and TCP", EPROTONOSUPPORT);
-  return give_socket(call,
-                     call.machine.network->open(is_tcp ? net::Protocol::tcp : net::Protocol::udp,
-                                                family == AF_INET6, call.machine.is_client),
-                     call.integer(1));
+  const std::shared_ptr<net::Socket> socket = call.machine.network->open(
+      is_tcp ? net::Protocol::tcp : net::Protocol::udp, family == AF_INET6, call.machine.is_client);
+  if (socket && call.machine.is_exposed_writer) socket->expose_as_writer();
+  return give_socket(call, socket, call.integer(1));
 }
 
 SyscallResult bind_socket(Syscall& call, File& file) {
