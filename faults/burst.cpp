@@ -189,7 +189,7 @@ Kind burst() {
                 .check = check_burst,
                 .effect = Effect::drops},
       .generators = generators_of_burst(),
-      .target = TargetTraffic::losses,
+      .target = TargetTraffic::messages,
       .instruction = "Drop bursts of messages",
       .narration = "the network drops bursts of messages",
       .on_messages = new_fault<Burst>};

@@ -7,8 +7,10 @@
 #include "base/bytes.hpp"
 #include "base/units.hpp"
 #include "faults/kinds.hpp"
+#include "faults/probability.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"
+#include "faults/traits.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -94,18 +96,74 @@ class CorrelatedDelay final : public MessageFault {
   StateByScope<std::uint32_t> last_words_;
 };
 
-std::unique_ptr<MessageFault> make(const Context& context) {
+/// Applies another delay to only some of the messages.
+class OccasionalDelay final : public ChanceFault {
+ public:
+  OccasionalDelay(const Context& context, std::unique_ptr<MessageFault> delay)
+      : ChanceFault({context.rule, context.key.with("probability"), context.nodes, context.seed}),
+        delay_(std::move(delay)) {}
+
+  bool is_off() const override { return ChanceFault::is_off() || delay_->is_off(); }
+  bool delays() const override { return true; }
+  bool remembers() const override { return delay_->remembers(); }
+
+ private:
+  void hit(MessageBatch& batch, MessageMask hits, FaultId id, Effects& effects) override {
+    delay_->apply(batch, hits, id, effects);
+  }
+
+  std::unique_ptr<MessageFault> delay_;
+};
+
+std::unique_ptr<MessageFault> make_delay_of_all(const Context& context) {
   if (context.rule.ramps("delay")) return std::make_unique<RampedDelay>(context);
   const bool constant = RandomDuration(context.rule.get<DurationModel>("delay")).constant();
   if (constant || correlation(context) == 0) return std::make_unique<Delay>(context);
   return std::make_unique<CorrelatedDelay>(context);
 }
 
+bool delays_only_some(const scenario::Fault& rule) {
+  const auto* const probability = rule.find<double>("probability");
+  return probability != nullptr && *probability < 1;
+}
+
+std::unique_ptr<MessageFault> make_delay(const Context& context) {
+  if (delays_only_some(context.rule))
+    return std::make_unique<OccasionalDelay>(context, make_delay_of_all(context));
+  return make_delay_of_all(context);
+}
+
+bool delays_requests(const scenario::Fault& rule) {
+  return (rule.protocol == "http" || rule.protocol == "any") && !rule.says("per", "packet");
+}
+
+std::vector<scenario::ParameterConflict> check_delay(const scenario::Fault& rule) {
+  if (!rule.has("per") || rule.protocol == "http" || rule.protocol == "any") return {};
+  return {{"per", R"(needs protocol = "http" or "any": other traffic is delayed packet by packet)",
+           R"(no "per")"}};
+}
+
+scenario::FaultTraits traits_of_delay(const scenario::Fault& rule) {
+  scenario::FaultTraits traits = usual_traits(rule);
+  traits.is_selective = delays_only_some(rule);
+  return traits;
+}
+
+Templates templates_of_delay(const scenario::Fault& rule) {
+  const std::string rest =
+      fmt::format("a delay of {{delay}} to {}the {}", delays_only_some(rule) ? "{probability} of " : "",
+                  rule.protocol != "http" ? "messages"
+                  : delays_requests(rule) ? "requests"
+                                          : "packets");
+  return {"Add " + rest, "the network adds " + rest};
+}
+
 std::vector<FaultGenerator> generators_of_delay() {
   return {{"delays", "delays",
            [](const RandomSource& random, const GeneratorContext&) {
              const std::uint64_t min = 50 * random.number("least", 0, 10);
-             return fmt::format("delay = \"{}ms..{}ms\"", min, min + 50 * random.number("more", 1, 20));
+             return fmt::format("delay = \"{}ms..{}ms\"\n{}", min, min + 50 * random.number("more", 1, 20),
+                                random.one_in(4, "some") ? random.probability(5, 50) : "");
            }},
           {.name = "last words",
            .noun = "delays",
@@ -128,13 +186,23 @@ Kind delay() {
                 .parameters = {{"delay", ParameterType::duration_range, "",
                                 "how long a message is delayed; latency and all delays add up to at most 1h"},
                                {"correlation", ParameterType::share, "0%",
-                                "how closely a random delay follows the previous one on the link"}},
+                                "how closely a random delay follows the previous one on the link"},
+                               {"probability", ParameterType::share, "100%",
+                                "the probability that a message is delayed"},
+                               {"per",
+                                ParameterType::choice,
+                                "none",
+                                "with the protocol http or any: whether each request is delayed once, or "
+                                "each packet of its connection; none: request",
+                                {"request", "packet"}}},
                 .worlds = "sim, live, programs"},
            .on_messages = true,
            .lasting = true,
            .ramps = {"delay"},
+           .check = check_delay,
            .effect = Effect::delays,
-           .is_uniform = true},
+           .is_uniform = true,
+           .traits = traits_of_delay},
       .generators = generators_of_delay(),
       .extra_duration = [](const scenario::Fault& rule,
                            NodeId) { return rule.ramps("delay") ? 0 : rule.get<DurationModel>("delay").low; },
@@ -143,9 +211,13 @@ Kind delay() {
         return {RampValue::of_duration(rule).max()};
       },
       .delay_keys = {"delay", "ramp"},
-      .instruction = "Add a delay of {delay} to the messages",
-      .narration = "the network adds a delay of {delay} to the messages",
-      .on_messages = make};
+      .target_of =
+          [](const scenario::Fault& rule) {
+            return delays_requests(rule) ? TargetTraffic::messages : TargetTraffic::packets;
+          },
+      .templates_of = templates_of_delay,
+      .implied_keys = {"per"},
+      .on_messages = make_delay};
 }
 
 }  // namespace hearsay::faults

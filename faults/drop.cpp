@@ -19,6 +19,12 @@ class Drop final : public RandomFault {
     const auto& what = context.rule.get<std::string>("what");
     drops_requests_ = what != "response";
     drops_responses_ = what != "request";
+    if (const auto* const size = context.rule.find<std::uint64_t>("larger_than")) larger_than_ = *size;
+  }
+
+  void narrow(const MessageBatch& batch, std::uint64_t, const Effects&,
+              std::span<std::uint8_t> eligible) override {
+    if (larger_than_ && batch.traffic().packet_size <= *larger_than_) eligible[0] = 0;
   }
 
   std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects&) override {
@@ -49,6 +55,7 @@ class Drop final : public RandomFault {
   RandomKey response_key_;
   bool drops_requests_;
   bool drops_responses_;
+  std::optional<std::uint64_t> larger_than_;
   std::vector<std::uint8_t> answerable_;
 };
 
@@ -75,14 +82,40 @@ std::vector<FaultGenerator> generators_of_drop() {
        .keys = all_to_focus,
        .fits = has_servers,
        .is_narrow = true,
-       .is_simple = true}};
+       .is_simple = true},
+      {.name = "black hole",
+       .noun = "an MTU black hole",
+       .keys =
+           [](const RandomSource& random, const GeneratorContext&) {
+             return fmt::format("larger_than = {}", random.one_of("size", {256, 576, 1'280}));
+           },
+       .fits = has_servers},
+      {.name = "lost acknowledgements",
+       .noun = "loss between clients and servers",
+       .keys = [](const RandomSource& random,
+                  const GeneratorContext&) { return random.probability(30, 100) + "\nto = \"initiator\""; },
+       .fits = has_writing_clients,
+       .min_nodes = 1}};
 }
 
 scenario::FaultTraits traits_of_drop(const scenario::Fault& rule) {
   scenario::FaultTraits traits = usual_traits(rule);
   traits.spares_requests = rule.says("what", "response");
   traits.drops_responses = traits.spares_requests || rule.says("what", "both");
+  traits.is_selective = rule.has("larger_than");
   return traits;
+}
+
+std::vector<scenario::ParameterConflict> check_drop(const scenario::Fault& rule) {
+  if (!rule.has("larger_than") || rule.is("what", "request")) return {};
+  return {{"what", R"(cannot be combined with "larger_than", which drops packets)", R"(no "what")"}};
+}
+
+Templates templates_of_drop(const scenario::Fault& rule) {
+  const std::string rest = rule.has("larger_than")
+                               ? "{probability} of the packets of more than {larger_than} bytes"
+                               : "{probability} of the {dropped}";
+  return {"Drop " + rest, "the network drops " + rest};
 }
 
 }  // namespace
@@ -93,24 +126,35 @@ Kind drop() {
                     {.name = "drop",
                      .summary = "drops messages, each independently of the others",
                      .parameters =
-                         {{"probability", ParameterType::share, "", "the probability of dropping a message"},
+                         {Parameter{
+                              "probability", ParameterType::share, "",
+                              "the probability of dropping a message; with larger_than, by default 100%"}
+                              .unless_certain_with("larger_than"),
                           {"what",
                            ParameterType::choice,
                            "request",
                            "drops the message, or its response (it arrives, but the sender does not know), "
                            "or each with this probability; among programs, only HTTP servers have responses",
-                           {"request", "response", "both"}}},
+                           {"request", "response", "both"}},
+                          Parameter::count("larger_than", "none", {1, 1'499},
+                                           "an MTU black hole: only IP packets of more bytes than this, with "
+                                           "their headers, are dropped")
+                              .only_for(Parameter::Needs::servers, "only they send IP packets")},
                      .worlds = "sim, live, programs"},
                 .on_messages = true,
                 .lasting = true,
                 .ramps = {"probability"},
+                .check = check_drop,
                 .effect = Effect::drops,
                 .is_uniform = true,
                 .traits = traits_of_drop},
       .generators = generators_of_drop(),
-      .target = TargetTraffic::losses,
-      .instruction = "Drop {probability} of the {dropped}",
-      .narration = "the network drops {probability} of the {dropped}",
+      .target = TargetTraffic::messages,
+      .target_of =
+          [](const scenario::Fault& rule) {
+            return rule.has("larger_than") ? TargetTraffic::packets : TargetTraffic::messages;
+          },
+      .templates_of = templates_of_drop,
       .on_messages = new_fault<Drop>};
 }
 

@@ -144,9 +144,17 @@ struct LongestDuration {
 /// The traffic that a kind of message fault hits if the nodes are servers.
 enum class TargetTraffic : std::uint8_t {
   packets,      ///< Datagrams, and all TCP packets.
-  losses,       ///< Like `packets`, but whole HTTP/1 requests if the rule's key `protocol` selects HTTP.
+  messages,     ///< Like `packets`, but whole HTTP/1 requests if the rule's key `protocol` selects HTTP.
   connections,  ///< HTTP/1 requests, and the packets of other TCP connections that have a payload.
   datagrams,
+  tcp,       ///< All TCP packets.
+  requests,  ///< HTTP/1 requests.
+};
+
+/// The templates that describe a rule: see `Kind::instruction` and `Kind::narration`.
+struct Templates {
+  std::string instruction;
+  std::string narration;
 };
 
 using scenario::Effect;
@@ -177,6 +185,9 @@ struct Kind {
   /// The keys that determine `longest_delay`. An error about it points to the first one that the file sets.
   std::vector<std::string_view> delay_keys = {};
   TargetTraffic target = TargetTraffic::packets;
+
+  /// Returns the traffic that one rule hits. Null if that is always `target`.
+  TargetTraffic (*target_of)(const scenario::Fault& rule) = nullptr;
   /// Returns how a rule takes nodes down. Null if the kind takes no nodes down.
   Takedown::Mode (*takes_down)(const scenario::Fault& rule) = nullptr;
   /// Returns the conflicts between a rule and the rest of the scenario. Null if the kind can have none.
@@ -194,6 +205,12 @@ struct Kind {
   /// A template like `instruction`, but for a sentence in a timeline. {is} stands for "is" or "are". Empty if
   /// the timeline shows the events of the affected nodes instead.
   std::string_view narration = {};
+
+  /// Returns the two templates for one rule. Null if they are always `instruction` and `narration`.
+  Templates (*templates_of)(const scenario::Fault& rule) = nullptr;
+
+  /// The keys that `templates_of` puts into words without a placeholder.
+  std::vector<std::string> implied_keys = {};
   std::unique_ptr<MessageFault> (*on_messages)(const Context& context) = nullptr;
   std::unique_ptr<NodeFault> (*on_nodes)(const Context& context) = nullptr;
 };

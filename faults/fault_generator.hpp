@@ -18,6 +18,7 @@
 #include "base/ids.hpp"
 #include "base/random.hpp"
 #include "base/time.hpp"
+#include "metrics/activity.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 
@@ -160,6 +161,16 @@ struct GeneratorContext {
 
 inline bool has_servers(const GeneratorContext& context) { return context.program.server.has_value(); }
 
+inline bool has_writing_clients(const GeneratorContext& context) {
+  const std::optional<scenario::Server>& server = context.program.server;
+  return server && server->write && server->write->form != scenario::RequestSpec::Form::input &&
+         !scenario::generates_own_writes(*server);
+}
+
+/// The idle time after which a generated firewall forgets a connection. That is the shortest default of
+/// common load balancers, so the usual keepalive settings protect a connection, as they do in production.
+inline constexpr Duration kIdleTime = 60 * kSecond;
+
 /// One way to draw a random fault of some kind. A kind may have several generators.
 struct FaultGenerator {
   /// Where in a test case the step may be placed.
@@ -175,6 +186,8 @@ struct FaultGenerator {
     /// Only just before a restart of the same node. The fault's duration, `GeneratorContext::length`, is
     /// chosen so that the fault lasts until after the restart.
     prelude,
+    /// Only as the one step of a run whose few writes are further apart than `kIdleTime`.
+    between_rare_writes,
   };
 
   /// The name of the generated fault. It is unique among the generators of all kinds.
@@ -204,6 +217,9 @@ struct FaultGenerator {
   /// Whether the fault can be aimed at a single node. Besides its random runs, the search systematically
   /// tries such faults in combinations of two.
   bool is_simple = false;
+
+  /// What the program must have done in the fault-free run, since the fault could hit nothing otherwise.
+  std::optional<metrics::Activity> needs = {};
 };
 
 }  // namespace hearsay::faults

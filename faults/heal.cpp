@@ -106,8 +106,8 @@ bool blocks_all(const scenario::Fault& fault) {
   const double probability = fault.has("probability")                   ? fault.get<double>("probability")
                              : fault.ramp && fault.ramps("probability") ? fault.ramp->to
                                                                         : 0;
-  const bool destroys_all =
-      probability >= 1 && !fault.limit && (fault.may_drop() || fault.effect == Effect::damages);
+  const bool destroys_all = probability >= 1 && !fault.limit && !fault.traits().is_selective &&
+                            (fault.may_drop() || fault.effect == Effect::damages);
   return destroys_all || kind_of(fault).blocks;
 }
 
@@ -120,6 +120,7 @@ bool is_endless_and_mild(const scenario::Fault& fault) {
 bool still_cuts_off(const scenario::Fault& fault, const scenario::Scenario& scenario, Tick at) {
   if (!is_lasting(fault) || (fault.window.every == 0 && !fault.window.open(at)) || !blocks_all(fault))
     return false;
+  if (scenario.programs.server && scenario::names_initiator(fault)) return false;
   if (fault.effect == Effect::separates) return !cuts_without_splitting(fault, scenario);
   using Chosen = scenario::Selector::Kind;
   return !fault.spares_a_protocol() && (fault.from.kind == Chosen::all || fault.to.kind == Chosen::all);

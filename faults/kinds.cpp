@@ -101,11 +101,11 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
          fmt::format("{}fault {} {}", key.empty() ? "" : quote(key) + " in ", quote(fault.name), why),
          allowed});
   };
-  if (worlds == "servers" && !scenario.programs.server)
+  if (worlds.contains("servers") && !scenario.programs.server && (has_programs || !worlds.contains("sim")))
     return refuse("", fmt::format("needs servers, in [nodes] with a \"port\": {}", kind.why_unsupported));
   if (worlds == "programs" && !has_programs)
     return refuse("", fmt::format("needs programs in [nodes]; {}", kind.why_unsupported));
-  if (has_programs && worlds != "servers" && !worlds.contains("programs"))
+  if (has_programs && !worlds.contains("servers") && !worlds.contains("programs"))
     return refuse("", "does not work with programs in [nodes]");
   if (has_programs && fault.traits().drops_responses && !scenario.programs.server)
     refuse("", "does not work with programs in [nodes], whose messages have no responses");
@@ -133,6 +133,8 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
   if (const std::optional<Subnet>& subnet = scenario.programs.subnet;
       fault.traits().moves && subnet && subnet->capacity() < 2 * scenario.cluster.nodes)
     refuse("address", "cannot be \"new\": \"subnet\" in [nodes] is too small for two addresses of each node");
+  if (fault.to.kind == scenario::Selector::Kind::initiator && !scenario.programs.server)
+    refuse("to", "cannot be \"initiator\": the initiator receives no messages, except from servers");
   if (fault.when && !has_programs)
     refuse("when", "needs programs in [nodes]: a built-in protocol has no log");
   if (fault.when && fault.effect == Effect::settles)
@@ -157,11 +159,16 @@ std::vector<Kind> with_traits(std::vector<Kind> all) {
 }  // namespace
 
 const std::vector<Kind>& kinds() {
-  static const std::vector<Kind> table =
-      with_traits({ROW(action), ROW(burst),     ROW(churn),   ROW(corrupt), ROW(delay),    ROW(dns),
-                   ROW(drop),   ROW(duplicate), ROW(hold),    ROW(join),    ROW(kill),     ROW(partition),
-                   ROW(pause),  ROW(power_off), ROW(reorder), ROW(reset),   ROW(settle),   ROW(skew),
-                   ROW(slow),   ROW(stale),     ROW(stall),   ROW(stop),    ROW(throttle), ROW(upgrade)});
+  static const std::vector<Kind> table = with_traits({ROW(action),   ROW(burst),      ROW(churn),
+                                                      ROW(corrupt),  ROW(delay),      ROW(disk),
+                                                      ROW(dns),      ROW(drop),       ROW(duplicate),
+                                                      ROW(hold),     ROW(http_error), ROW(idle_timeout),
+                                                      ROW(join),     ROW(kill),       ROW(partition),
+                                                      ROW(pause),    ROW(power_off),  ROW(reorder),
+                                                      ROW(reset),    ROW(settle),     ROW(skew),
+                                                      ROW(slice),    ROW(slow),       ROW(stale),
+                                                      ROW(stall),    ROW(stop),       ROW(stray_connection),
+                                                      ROW(throttle), ROW(upgrade)});
   return table;
 }
 
@@ -183,6 +190,17 @@ std::pair<const Kind*, const FaultGenerator*> generator_named(std::string_view n
 bool is_lasting(const scenario::Fault& rule) {
   const scenario::FaultKind& kind = kind_of(rule).known;
   return kind.lasting && !rule.has(kind.momentary_with);
+}
+
+TargetTraffic target_of(const scenario::Fault& rule) {
+  const Kind& kind = kind_of(rule);
+  return kind.target_of != nullptr ? kind.target_of(rule) : kind.target;
+}
+
+Templates templates_of(const scenario::Fault& rule) {
+  const Kind& kind = kind_of(rule);
+  return kind.templates_of != nullptr ? kind.templates_of(rule)
+                                      : Templates{std::string(kind.instruction), std::string(kind.narration)};
 }
 
 std::optional<Takedown> takedown_in(const scenario::Fault& rule) {

@@ -39,6 +39,10 @@ std::vector<InputProblem> problems(const scenario::Scenario& scenario);
 /// rules act at one moment, like `kill`.
 bool is_lasting(const scenario::Fault& rule);
 
+/// These two return the traffic of servers that a rule hits, and the templates that describe it.
+TargetTraffic target_of(const scenario::Fault& rule);
+Templates templates_of(const scenario::Fault& rule);
+
 /// Returns how the rule takes nodes down, or nothing if it takes none down.
 std::optional<Takedown> takedown_in(const scenario::Fault& rule);
 

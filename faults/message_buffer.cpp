@@ -20,7 +20,8 @@ void MessageBuffer::keep(const MessageBatch& filtered) {
                                              .to = filtered.to()[i],
                                              .delay = filtered.delay()[i],
                                              .marks = filtered.marks(i),
-                                             .garbled_by = filtered.corrupted_by(i)});
+                                             .garbled_by = filtered.corrupted_by(i),
+                                             .error_status = filtered.error_status(i)});
     timeouts_.emplace(until, number);
   }
   pending_holds_.clear();
@@ -44,6 +45,7 @@ bool MessageBuffer::depart(MessageBatch& into) {
     into.to()[0] = held.to;
     into.delay()[0] = held.delay;
     if (held.garbled_by != kNoFault) into.corrupt(0, held.garbled_by);
+    if (held.error_status != 0) into.set_error_status(0, held.error_status);
     if (const auto marks = static_cast<MessageMarks>(held.marks & ~kHeldBack)) into.mark(0, marks);
     return true;
   }

@@ -62,6 +62,7 @@ class MessageBuffer {
     std::uint32_t delay;
     MessageMarks marks;
     FaultId garbled_by;
+    std::uint16_t error_status;
   };
   using Until = std::pair<Tick, Number>;
 

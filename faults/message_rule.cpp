@@ -1,5 +1,6 @@
 #include "faults/message_rule.hpp"
 
+#include <tuple>
 #include <utility>
 
 #include "base/bytes.hpp"
@@ -12,6 +13,9 @@ HEARSAY_WIDE void mark_undropped(std::size_t count, const FaultId* dropped_by, s
   for (std::size_t i = 0; i < count; ++i) marks[i] = static_cast<std::uint8_t>(dropped_by[i] == kNoFault);
 }
 
+/// Only the traffic of servers has ports.
+bool is_of_servers(const Traffic& traffic) { return traffic.from_port != 0 || traffic.to_port != 0; }
+
 }  // namespace
 
 MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& context, std::size_t index)
@@ -21,35 +25,48 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
       ends_(context),
       openers_(context.rule.opened_by, context, "opener"),
       aim_(context.rule),
+      names_initiator_(scenario::names_initiator(context.rule)),
       limit_(context.rule.limit.value_or(kNoLimit)) {}
 
 std::uint64_t MessageRule::apply(MessageBatch& batch, std::uint64_t opening, Effects& effects) {
-  // The traffic filter `aim_` applies to the traffic of servers, which is recognized by its ports. The
-  // messages of built-in nodes have no ports, and are only filtered if the rule names a protocol.
+  // The traffic filter `aim_` applies to the traffic of servers. The messages of built-in nodes are only
+  // filtered if the rule names a protocol.
   const Traffic& traffic = batch.traffic();
-  const bool is_of_servers = traffic.from_port != 0 || traffic.to_port != 0;
-  if ((is_of_servers || aim_.is_narrow()) && !aim_.takes(batch)) return 0;
+  if ((is_of_servers(traffic) || aim_.is_narrow()) && !aim_.takes(batch)) return 0;
   if (!openers_.matches(traffic.opener, opening)) return 0;
+  if (!is_of_servers(traffic) || !names_initiator_)
+    return traffic.is_local ? 0 : apply_to_selected(batch, opening, effects);
+
+  // A rule that names the initiator hits only the clients' writes, and sees the client as the initiator.
+  if (!traffic.client_link) return 0;
+  const std::pair machines(batch.from()[0], batch.to()[0]);
+  std::tie(batch.from()[0], batch.to()[0]) = *traffic.client_link;
+  const std::uint64_t hits = apply_to_selected(batch, opening, effects);
+  std::tie(batch.from()[0], batch.to()[0]) = machines;
+  return hits;
+}
+
+std::uint64_t MessageRule::apply_to_selected(MessageBatch& batch, std::uint64_t opening, Effects& effects) {
   const std::uint64_t eligible = mark(batch, opening, effects);
   if (eligible == 0) return 0;
   effects.set_next_rule(place_ + 1);
   const std::uint64_t hits = hit(batch, eligible, effects);
   eligible_count_ += eligible;
   hits_ += hits;
-  if (is_of_servers) count_units(batch, hits);
+  if (is_of_servers(batch.traffic())) count_units(batch, hits);
   return hits;
 }
 
 /// Adds hits on the traffic of servers to the count of datagrams, TCP packets, HTTP requests or HTTP
-/// responses. A batch of such traffic has a single message. If an HTTP request was hit but not dropped, the
-/// fault has dropped its response.
+/// responses. A batch of such traffic has a single message.
 void MessageRule::count_units(const MessageBatch& batch, std::uint64_t hits) {
   if (batch.traffic().unit == Traffic::Unit::datagram || batch.traffic().unit == Traffic::Unit::fragment)
     units_.datagrams += hits;
   else if (batch.traffic().unit != Traffic::Unit::request)
     units_.packets += hits;
   else
-    (batch.dropped_by()[0] == kNoFault ? units_.responses : units_.requests) += hits;
+    (batch.dropped_by()[0] == kNoFault && (batch.marks(0) & kUnanswered) != 0 ? units_.responses
+                                                                              : units_.requests) += hits;
 }
 
 std::uint64_t MessageRule::mark(const MessageBatch& batch, std::uint64_t opening, const Effects& effects) {

@@ -55,6 +55,7 @@ class MessageRule {
  private:
   static constexpr std::uint64_t kNoLimit = std::numeric_limits<std::uint64_t>::max();
 
+  std::uint64_t apply_to_selected(MessageBatch& batch, std::uint64_t opening, Effects& effects);
   std::uint64_t mark(const MessageBatch& batch, std::uint64_t opening, const Effects& effects);
   std::uint64_t hit(MessageBatch& batch, std::uint64_t eligible, Effects& effects);
   std::uint64_t hit_in_parts(MessageBatch& batch, Effects& effects);
@@ -68,6 +69,7 @@ class MessageRule {
   LinkEnds ends_;
   NodeSelection openers_;
   TrafficFilter aim_;
+  bool names_initiator_;
   std::uint64_t limit_;
   std::uint64_t eligible_count_ = 0;
   std::uint64_t hits_ = 0;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/ids.hpp"
+#include "base/machine_faults.hpp"
 #include "base/name_fault.hpp"
 #include "base/stall.hpp"
 #include "base/time.hpp"
@@ -37,6 +38,7 @@ struct Takedown {
   static constexpr Duration kUsualGrace = 30 * kSecond;
   bool comes_back = true;
   bool syncs_first = false;  ///< Whether all data is synced first, so that a power loss destroys none.
+  bool tears = false;        ///< Whether a power loss keeps a random part of the unsynced data.
 };
 
 /// The operations that faults perform on nodes. The code that runs the nodes implements them.
@@ -101,6 +103,12 @@ class NodeControl {
 
   /// Begins or ends random stalls of a node's threads. Only servers support this.
   virtual void stall(NodeId, const Stall&, bool /*begins*/) {}
+
+  /// Begins or ends a fault on the disk of a node. Only servers support this.
+  virtual void set_disk_fault(NodeId, const DiskFault& /*fault*/, bool /*begins*/) {}
+
+  /// Starts or stops a client outside the cluster that keeps connecting to a node. Only servers support this.
+  virtual void set_stray_client(NodeId, const StrayClient& /*client*/, bool /*begins*/) {}
 
   /// Ends a round: all faults end, and the cluster gets time to converge. Only programs support this.
   virtual void settle() {}

@@ -45,10 +45,10 @@ scenario::Fault rule_of(const metrics::RunLog::Step& step, const scenario::Scena
 }
 
 std::string narration_of(const scenario::Fault& rule, const scenario::Scenario& scenario) {
-  const Kind& kind = kind_of(rule);
-  return kind.narration.empty() || rule.effect == scenario::Effect::steps
+  const std::string narration = templates_of(rule).narration;
+  return narration.empty() || rule.effect == scenario::Effect::steps
              ? ""
-             : FaultWording(rule, scenario).in(std::string(kind.narration));
+             : FaultWording(rule, scenario).in(narration);
 }
 
 std::vector<Instruction> instructions_for(const metrics::RunLog& run_log, const scenario::Scenario& scenario,

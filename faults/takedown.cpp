@@ -63,7 +63,8 @@ Takedown takedown_of(const scenario::Fault& rule, Takedown::Mode how) {
           .moves = rule.says("address", "new"),
           .grace = rule.has("grace") ? rule.get<Duration>("grace") : 0,
           .comes_back = rule.has(kRestart),
-          .syncs_first = rule.says("state", kSynced)};
+          .syncs_first = rule.says("state", kSynced),
+          .tears = rule.says("unsynced", "torn")};
 }
 
 std::unique_ptr<NodeFault> make_takedown_fault(const Context& context, Takedown::Mode how) {

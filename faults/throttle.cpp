@@ -57,7 +57,8 @@ LongestDuration longest_wait(const scenario::Fault& rule) {
 
 /// The fault `throttle`: a queueing model in which a `Server` forwards messages one at a time at a constant
 /// rate. Messages wait in a bounded queue, and are dropped if it is full. The key `scope` says which messages
-/// share one `Server`, for example all messages to one receiver.
+/// share one `Server`, for example all messages to one receiver. With `burst`, a message may leave earlier by
+/// the time that the rest of the burst would take, which is equivalent to a token bucket.
 class Throttle final : public MessageFault {
  public:
   explicit Throttle(const Context& context)
@@ -65,6 +66,8 @@ class Throttle final : public MessageFault {
         by_bytes_(by_bytes(context.rule)),
         each_(time_of_one(rate_of(context.rule))),
         queue_size_(context.rule.get<std::uint64_t>("queue")),
+        burst_(context.rule.has("burst") ? context.rule.get<std::uint64_t>("burst") : 0),
+        rate_(rate_of(context.rule)),
         other_delays_(context.longest_delay - longest_wait(context.rule).duration) {}
 
   std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects&) override {
@@ -109,12 +112,18 @@ class Throttle final : public MessageFault {
     return std::min(kHour, space);
   }
 
+  /// Returns how much earlier than at the constant rate a message of this size may leave.
+  Duration head_start(std::uint64_t units) const {
+    const double time = static_cast<double>(burst_ - std::min(burst_, units)) * kSecond / rate_;
+    return static_cast<Duration>(std::ceil(std::min(time, static_cast<double>(kLongest))));
+  }
+
   /// Enqueues a message that comes at `at`, and returns how long it waits. Returns nothing if the queue is
   /// full, or if the wait would exceed `max`.
   std::optional<Duration> pass(Server& server, Tick at, std::uint64_t units, Duration max) const {
     while (!server.waiting.empty() && server.waiting.front() <= at) server.waiting.pop();
     server.free = std::max(server.free, FixedPointTime{at});
-    const Tick taken = server.free.up();
+    const Tick taken = std::max(at, server.free.up() - head_start(units));
     if (taken > at) {
       if (server.waiting.size() >= queue_size_ || taken - at > max) return std::nullopt;
       server.waiting.push(taken);
@@ -127,6 +136,8 @@ class Throttle final : public MessageFault {
   bool by_bytes_;
   FixedPointTime each_;
   std::size_t queue_size_;
+  std::uint64_t burst_;
+  double rate_;
   Duration other_delays_;  // The most that the latency and the other faults add to a message.
   StateByScope<Server> servers_;
   std::size_t forget_from_ = 1'000;  // `forget_idle` runs when there are this many servers.
@@ -147,6 +158,9 @@ Kind throttle() {
                                          "how many bytes of message bodies may pass; in place of rate"},
                                         {"queue", ParameterType::count, "100",
                                          "how many messages may wait; further ones are dropped"},
+                                        {"burst", ParameterType::count, "none",
+                                         "the size of a token bucket: how many messages, or with bytes how "
+                                         "many bytes, pass without waiting after a pause"},
                                         StateScope::parameter("which messages share one rate limit")},
                          .worlds = "sim, live, programs"},
                     .on_messages = true,
@@ -157,8 +171,9 @@ Kind throttle() {
                           .noun = "a throttle",
                           .keys =
                               [](const RandomSource& random, const GeneratorContext&) {
-                                return fmt::format("rate = \"{}/s\"\nqueue = 20",
-                                                   random.one_of("rate", {5, 20, 100}));
+                                return fmt::format("rate = \"{}/s\"\nqueue = 20\n{}",
+                                                   random.one_of("rate", {5, 20, 100}),
+                                                   random.one_of("burst", {"", "burst = 20"}));
                               }}},
           .longest_delay = longest_wait,
           .delay_keys = {"queue", "rate", "bytes"},

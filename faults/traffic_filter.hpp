@@ -26,6 +26,9 @@ class TrafficFilter {
   /// Whether the fault acts on whole HTTP requests, and not on the packets of their connections.
   bool takes_requests() const { return requests_; }
 
+  /// Whether the fault acts on the packets of TCP connections that do not carry HTTP.
+  bool takes_packets() const { return packets_; }
+
   /// Whether the fault decides separately for each IP fragment of a datagram. A fault with a `limit` does
   /// not, because its limit counts whole datagrams.
   bool takes_fragments() const { return fragments_; }

@@ -116,7 +116,7 @@ FaultWording::FaultWording(scenario::Fault rule, const scenario::Scenario& scena
   rule_.written = scenario::table_of(rule_, kind_.known);  // Use the parsed values, not the user's spelling.
 }
 
-std::string FaultWording::instruction() { return in(std::string(kind_.instruction)); }
+std::string FaultWording::instruction() { return in(templates_of(rule_).instruction); }
 
 std::string FaultWording::in(std::string text) {
   const auto fill = [&text](std::string_view name, const auto& words) {
@@ -140,6 +140,7 @@ std::string FaultWording::in(std::string text) {
                                                                                    : "messages";
   });
   if (!rule_.spares_a_protocol() || rule_.traits().drops_responses) described_keys_.emplace("protocol");
+  described_keys_.insert_range(kind_.implied_keys);
   for (const Parameter& parameter : kind_.known.declaration.parameters)
     fill(parameter.name, [&] { return take(parameter.name); });
   const std::string repeats =
@@ -200,7 +201,8 @@ bool FaultWording::can_name(const Selector& selector) const {
 
 std::string FaultWording::words_for(const Selector& selector, std::string_view field) const {
   if (selector.kind == Selector::Kind::all) return "all nodes";
-  if (selector.kind == Selector::Kind::initiator) return "the initiator";
+  if (selector.kind == Selector::Kind::initiator)
+    return has_servers_ ? "the writing clients" : "the initiator";
   if (can_name(selector))
     return ranges_in_words(Selector::of_nodes(nodes_of_field(selector, context_, field, 0)).ranges);
   if (selector.kind == Selector::Kind::role)

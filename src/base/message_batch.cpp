@@ -28,6 +28,7 @@ void MessageBatch::start(ContentId what, Version version, Round round, std::size
   cause_ = 0;
   marked_ = false;
   traffic_ = {};
+  edits_ = {};
   index_.clear();
   if (to_.size() >= size) return;
   corrupted_by_.resize(size);
@@ -72,6 +73,7 @@ void MessageBatch::copy(const MessageBatch& of, std::span<const std::uint8_t> ma
   cause_ = of.cause_;
   bytes_ = of.bytes_;
   traffic_ = of.traffic_;
+  edits_ = of.edits_;
   index_.resize(size_);
   std::size_t row = 0;
   for_each_nonzero(mask, [&](std::size_t i) {
@@ -83,7 +85,8 @@ void MessageBatch::copy(const MessageBatch& of, std::span<const std::uint8_t> ma
     dropped_by_[row] = kNoFault;
     index_[row] = of.index(i);
     if (of.corrupted_by(i) != kNoFault) corrupt(row, of.corrupted_by(i));
-    if (const auto marks = static_cast<MessageMarks>(of.marks(i) & ~kHeldBack)) mark(row, marks);
+    if (const auto marks = static_cast<MessageMarks>(of.marks(i) & ~(kHeldBack | kErrorStatus)))
+      mark(row, marks);
     ++row;
   });
 }
@@ -97,6 +100,12 @@ void MessageBatch::mark(std::size_t i, MessageMarks marks) {
 void MessageBatch::corrupt(std::size_t i, FaultId by) {
   if ((marks(i) & kCorrupted) == 0) corrupted_by_[i] = by;
   mark(i, kCorrupted);
+}
+
+void MessageBatch::set_error_status(std::size_t i, std::uint16_t status) {
+  error_statuses_.resize(std::max(error_statuses_.size(), size_));
+  error_statuses_[i] = status;
+  mark(i, kErrorStatus);
 }
 
 RandomKey MessageBatch::key_for_batch(const RandomKey& key) const {

@@ -5,11 +5,14 @@
 // low.
 
 #include <cstdint>
+#include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "base/ids.hpp"
 #include "base/random.hpp"
+#include "base/slicing.hpp"
 #include "base/time.hpp"
 
 namespace hearsay {
@@ -24,6 +27,12 @@ inline constexpr MessageMarks kCorrupted = 1;   ///< The receiver rejects the me
 inline constexpr MessageMarks kUnanswered = 2;  ///< The response to the message is dropped.
 inline constexpr MessageMarks kCut = 4;         ///< The connection is cut while the message is in flight.
 inline constexpr MessageMarks kHeldBack = 8;    ///< A fault buffers the message, so that others overtake it.
+/// The sender gets an HTTP error status instead of the response: see `MessageBatch::error_status`.
+inline constexpr MessageMarks kErrorStatus = 16;
+/// A firewall has forgotten the connection, so all its later packets share the fate of this one.
+inline constexpr MessageMarks kForgotten = 32;
+/// The firewall responds to the dropped packet with a reset. Only set together with `kForgotten`.
+inline constexpr MessageMarks kRejected = 64;
 
 /// The kind, ports and connection of a message. Faults use them to select the traffic of servers.
 struct Traffic {
@@ -41,6 +50,30 @@ struct Traffic {
   std::uint16_t to_port = 0;
   /// The node that opened the connection. `kInitiator` if there is no connection, or the node is unknown.
   NodeId opener = kInitiator;
+
+  /// For built-in nodes: whether the message travels in the HTTP response to another one.
+  bool is_response = false;
+
+  /// Whether the packet stays on one machine, where it has no latency and no fault between nodes can hit it.
+  bool is_local = false;
+
+  /// For a packet of a client's write: its sender and receiver, with `kInitiator` in place of the client.
+  /// Clients run on the machines of the nodes, so the batch itself has those nodes.
+  std::optional<std::pair<NodeId, NodeId>> client_link = {};
+
+  /// The size of the IP packet, with its headers. For a fragmented datagram, that of its first fragment.
+  std::uint32_t packet_size = 0;
+
+  // The remaining fields describe a TCP packet. `stream` is 0 if its connection is no longer open.
+  std::uint64_t stream = 0;    ///< Identifies one direction of one connection.
+  std::uint64_t sequence = 0;  ///< The sequence number of the first byte.
+  Duration idle_time = 0;      ///< The time since the previous packet of the connection, in either direction.
+};
+
+/// What faults do to the payload of a TCP packet. A batch of such traffic has a single message.
+struct PayloadEdits {
+  std::uint32_t bytes_before_cut = 0;  ///< With `kCut`: how many bytes arrive before the reset.
+  Slicing slicing = {};
 };
 
 /// Messages with the same content that one or more nodes send in the same gossip round. Each array has one
@@ -76,7 +109,8 @@ class MessageBatch {
 
   /// Fills this batch with duplicates of those messages in `of` that have a 1 in `mask`. `number`
   /// distinguishes these duplicates from the originals and from other duplicates, and must not be 0.
-  /// Duplicates keep the delay and the `MessageMarks` of their originals, except `kHeldBack`.
+  /// Duplicates keep the delay and the `MessageMarks` of their originals, except `kHeldBack` and
+  /// `kErrorStatus`.
   void copy(const MessageBatch& of, std::span<const std::uint8_t> mask, std::uint32_t number);
 
   /// Sets the number that identifies these messages as duplicates, or 0 for originals.
@@ -96,6 +130,7 @@ class MessageBatch {
   Round round() const { return round_; }
   std::uint32_t copy() const { return copy_; }  ///< 0 for originals.
 
+  std::span<NodeId> from() { return {from_.data(), size_}; }
   std::span<const NodeId> from() const { return {from_.data(), size_}; }
   std::span<const Incarnation> incarnation() const { return {incarnation_.data(), size_}; }
   std::span<const Tick> at() const { return {at_.data(), size_}; }
@@ -121,6 +156,15 @@ class MessageBatch {
   FaultId corrupted_by(std::size_t i) const {
     return (marks(i) & kCorrupted) != 0 ? corrupted_by_[i] : kNoFault;
   }
+
+  /// Makes the sender of message `i` get the HTTP status `status`, and sets `kErrorStatus`.
+  void set_error_status(std::size_t i, std::uint16_t status);
+  std::uint16_t error_status(std::size_t i) const {
+    return (marks(i) & kErrorStatus) != 0 ? error_statuses_[i] : std::uint16_t{0};
+  }
+
+  PayloadEdits& edits() { return edits_; }
+  const PayloadEdits& edits() const { return edits_; }
 
   /// Draws one random word for every message. The word depends only on `key` and on the identity of the
   /// message: its version, sender, incarnation, round, index, duplicate number and cause.
@@ -148,6 +192,7 @@ class MessageBatch {
   std::uint64_t delayed_ = 0;
   bool marked_ = false;
   Traffic traffic_;
+  PayloadEdits edits_;
   std::vector<NodeId> from_;
   std::vector<Incarnation> incarnation_;
   std::vector<Tick> at_;
@@ -155,9 +200,10 @@ class MessageBatch {
   std::vector<std::uint32_t> delay_;
   std::vector<FaultId> dropped_by_;
   std::vector<std::uint32_t> drawn_;
-  std::vector<MessageMarks> marks_;    // Valid only if `marked_` is set.
-  std::vector<FaultId> corrupted_by_;  // Valid only for messages with `kCorrupted`.
-  std::vector<std::uint32_t> index_;   // Empty unless the messages are duplicates.
+  std::vector<MessageMarks> marks_;            // Valid only if `marked_` is set.
+  std::vector<FaultId> corrupted_by_;          // Valid only for messages with `kCorrupted`.
+  std::vector<std::uint16_t> error_statuses_;  // Valid only for messages with `kErrorStatus`.
+  std::vector<std::uint32_t> index_;           // Empty unless the messages are duplicates.
 };
 
 }  // namespace hearsay

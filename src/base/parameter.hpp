@@ -20,6 +20,7 @@ enum class ParameterType {
   duration,        ///< "100ms", in us, ms, s, m or h. The default minimum is 0.
   duration_range,  ///< "100ms", "10ms..50ms" or { distribution = "normal", mean = "20ms", jitter = "5ms" }.
   count,           ///< An integer. The default minimum is 1.
+  count_range,     ///< An integer, or a range such as "1..100". The default minimum is 1.
   number,          ///< A real number of at least 1.
   rate,            ///< "2/s", "30/m", "5/h", or a number per second.
   factor,          ///< A number from 0.01 to 100.
@@ -28,6 +29,7 @@ enum class ParameterType {
   choice,          ///< One of `Parameter::choices`.
   command,         ///< A one-line shell command.
   pattern,         ///< A regular expression.
+  glob,            ///< A pattern for paths, such as "*.wal".
   step,            ///< A signed duration: "90s" or "-90s".
   name,            ///< The name of something that the scenario defines, such as an action.
   domains,         ///< A DNS name, or a list of them.
@@ -44,6 +46,8 @@ inline constexpr std::int64_t kAllNodes = kMaxNodes;
 struct Range {
   std::int64_t min;
   std::int64_t max = kNoBound;
+
+  friend bool operator==(const Range&, const Range&) = default;
 };
 
 struct Parameter {
@@ -62,6 +66,14 @@ struct Parameter {
   enum class Needs { nothing, programs, servers } needs = Needs::nothing;
   std::string_view why_needs = {};
 
+  /// For a required probability: another key with which it may be omitted, and is then 100%.
+  std::string_view certain_with = {};
+
+  Parameter unless_certain_with(std::string_view key) && {
+    certain_with = key;
+    return std::move(*this);
+  }
+
   Parameter only_for(Needs nodes, std::string_view why) && {
     needs = nodes;
     why_needs = why;
@@ -69,7 +81,9 @@ struct Parameter {
   }
 
   /// Returns `range`, or else the default range of the type.
-  Range limits() const { return range.value_or(Range{type == ParameterType::count ? 1 : 0}); }
+  Range limits() const {
+    return range.value_or(Range{type == ParameterType::count || type == ParameterType::count_range ? 1 : 0});
+  }
 
   /// Declares a parameter that takes one of `words`. The first word is the default.
   static Parameter choice(std::string_view name, std::vector<std::string_view> words,
@@ -99,6 +113,7 @@ struct Declaration {
   /// faults/kinds.cpp enforces:
   ///  - "sim, live": only built-in nodes.
   ///  - "sim, live, programs": also the user's programs. A qualifier such as " in virtual time" may follow.
+  ///  - "sim, live, servers": built-in nodes, and programs that use sockets.
   ///  - "programs": only the user's programs, including servers.
   ///  - "servers": only programs that use sockets.
   std::string_view worlds;

@@ -52,6 +52,7 @@ const std::vector<Kind>& kinds() {
                                           ROW(after_load),
                                           ROW(since_fault),
                                           ROW(startup),
+                                          ROW(write_latency),
                                           ROW(waivers),
                                           ROW(traffic_parts),
                                           ROW(slowest_write),

@@ -22,7 +22,8 @@ class Restarts final : public Check {
   void observe(const history::HistoryEvent& record) override {
     const auto* const exit = std::get_if<history::NodeChange>(&record);
     if (exit != nullptr && exit->is_killed() && !exit->is_supervised_exit()) exits_.erase(exit->node);
-    if (exit == nullptr || !exit->is_supervised_exit() || !history_.has_begun()) return;
+    if (exit == nullptr || !exit->is_supervised_exit() || exit->by != kNoFault || !history_.has_begun())
+      return;
     if (exit->is_restarted) exits_[exit->node].push_back(*exit);
     if ((exit->is_restarted || history_.node_requirements(exit->node).is_member) &&
         !std::exchange(has_warned_, true))

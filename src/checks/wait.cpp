@@ -62,7 +62,7 @@ void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
   if (extension_)
     extension_->note(state);
   else if (state.violations > 0 && !open.has_lasting_failure)
-    extension_.emplace(busy_, state, limits_.longest_wait);
+    extension_.emplace(busy_, state, limits_.longest_wait, longest_extension_);
   else
     return;
   const std::optional<Duration> longer = extension_->next();

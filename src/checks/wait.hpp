@@ -24,9 +24,12 @@ class RecoveryWait {
   /// ends after the same time, unless the key `recheck` in [clients] sets another.
   static constexpr Duration kShortStabilityWindow = 3 * kSecond;
 
-  /// `busy` is how long the round lasted before this wait. `limits` must outlive this object.
-  RecoveryWait(const scenario::RunLimits& limits, Duration recovery_period, Duration busy)
-      : limits_(limits), recovery_period_(recovery_period), busy_(busy) {}
+  /// `busy` is how long the round lasted before this wait. `scenario` must outlive this object.
+  RecoveryWait(const scenario::Scenario& scenario, Duration recovery_period, Duration busy)
+      : limits_(scenario.plan.limits),
+        longest_extension_(longest_extension_for(scenario.faults)),
+        recovery_period_(recovery_period),
+        busy_(busy) {}
 
   /// The maximum length of the wait. A sample taken at that time may extend it.
   Duration recovery_period() const { return recovery_period_; }
@@ -61,6 +64,7 @@ class RecoveryWait {
   void extend(const OpenProblems& open, std::uint64_t work);
 
   const scenario::RunLimits& limits_;
+  Duration longest_extension_;
   Duration recovery_period_;
   Duration busy_;
   Duration waited_ = 0;    // The time waited at the latest sample.

@@ -16,10 +16,16 @@ constexpr std::uint64_t kMaxExtensionWork = 80'000;
 
 }  // namespace
 
-WaitExtension::WaitExtension(Duration busy, const State& first, Duration needed)
+Duration longest_extension_for(const std::vector<scenario::Fault>& faults) {
+  const auto forgets = [](const scenario::Fault& fault) { return fault.traits().forgets_connections; };
+  return std::ranges::any_of(faults, forgets) ? 600 * kSecond : kMaxWait;
+}
+
+WaitExtension::WaitExtension(Duration busy, const State& first, Duration needed, Duration longest)
     : busy_(busy),
       first_(first.recovery_period),
       min_(std::min(3 * needed, kMaxWait)),
+      longest_(longest),
       budget_(kMaxExtensionWork + 2 * first.work),
       last_(first),
       overtime_{first_, first_} {
@@ -43,7 +49,8 @@ std::optional<Duration> WaitExtension::next() const {
   const Duration full = std::max({kFullWait, 3 * busy_, 3 * first_});
   const Duration wanted = std::max(
       {full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, affordable_period(kCheapWork))});
-  Duration recovery_period = std::max(min_, std::min(wanted, affordable_period(budget_ * 9 / 10)));
+  Duration recovery_period =
+      std::max(min_, std::min({wanted, longest_, affordable_period(budget_ * 9 / 10)}));
   if (now == first_) recovery_period = std::max({recovery_period, kMinWait, 2 * now});
   const bool completes = now < min_ || (now < full && recovery_period >= full);
   const Duration unit = (recovery_period > 120 * kSecond ? 60 : 15) * kSecond;

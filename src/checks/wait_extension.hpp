@@ -8,8 +8,16 @@
 
 #include "base/time.hpp"
 #include "metrics/outcome.hpp"
+#include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
+
+/// Returns the longest wait that a run with these faults may get, unless the program was slow in earlier
+/// runs.
+///
+/// Linux abandons a connection whose packets vanish after about 15 minutes. A program that recovers from a
+/// forgotten connection only then has no timeout of its own, so such a run must end sooner.
+Duration longest_extension_for(const std::vector<scenario::Fault>& faults);
 
 /// Extends the wait to five minutes if the work budget allows, and further while the cluster makes progress
 /// or waiting is cheap. A program that was slow in an earlier run gets three times the time that it needed
@@ -24,8 +32,9 @@ class WaitExtension {
   };
 
   /// `busy` is how long the faults lasted. `first` is the state after the planned recovery period. `needed`
-  /// is the longest recovery period that the program has needed in earlier runs.
-  WaitExtension(Duration busy, const State& first, Duration needed);
+  /// is the longest recovery period that the program has needed in earlier runs. `longest` is the result of
+  /// `longest_extension_for`.
+  WaitExtension(Duration busy, const State& first, Duration needed, Duration longest);
 
   /// The limit on the work of the faults and the whole wait together.
   std::uint64_t budget() const { return budget_; }
@@ -45,6 +54,7 @@ class WaitExtension {
   Duration busy_;
   Duration first_;  // The planned recovery period.
   Duration min_;    // The shortest recovery period after which a failure counts.
+  Duration longest_;
   std::uint64_t budget_;
   State last_;
   metrics::ExtendedWait overtime_;

@@ -94,6 +94,7 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
                     .clock_step = date() - kUsualDate});
     if (options_.has_network) all_.back().stack->name_server = &name_server_;
     all_.back().boot = boot_of(node, host::kUpAtZero);
+    all_.back().disk_faults = std::make_unique<host::DiskFaults>(disk_hits_);
     if (programs_.server && server(node).container)
       all_.back().container.emplace(server(node), address_book_.name(node));
     if (!is_one_host()) continue;
@@ -231,7 +232,9 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
       .absent = programs_.absent,
       .stalls = is_client ? std::vector<Stall>() : machine.stalls,
       .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr,
-      .calls = &calls_};
+      .calls = &calls_,
+      .disk_faults = is_client ? nullptr : machine.disk_faults.get(),
+      .is_exposed_writer = is_exposed(details)};
   if (machine.container) {
     setup.command.container = machine.container->settings();
     setup.command.environment.append_range(setup.command.container->environment);
@@ -276,6 +279,7 @@ void Cluster::start(NodeId node, Duration after) {
   // Docker gives a restarted container a new network namespace.
   if (machine.container) machine.stack->release_ports();
   machine.assertions.remove();
+  machine.disk_faults->note_program_start();
   machine.program = std::make_unique<host::Node>(setup_of(node, machine.command, {}, false));
   machine.runs = true;
   if (programs_.server && server(node).identity) identities_.await(node);

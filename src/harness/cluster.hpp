@@ -26,6 +26,7 @@
 #include "harness/identities.hpp"
 #include "harness/log.hpp"
 #include "host/disk.hpp"
+#include "host/disk_faults.hpp"
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
@@ -64,6 +65,8 @@ class Cluster {
     /// Whether a program that computes without ever blocking is reported as hung. If false, such a program is
     /// usually taken to need real time instead.
     bool may_hang = false;
+    bool exposes_writes = false;  ///< Whether the packets of the clients' writes pass through the faults.
+
     std::vector<std::string> environment = {};
     scenario::RunPlan plan = {};
   };
@@ -75,6 +78,7 @@ class Cluster {
     std::optional<NodeId> target = {};
     std::optional<NodeId> first = {};  ///< The node for {first}. If unset, it is `Cluster::first()`.
     std::uint32_t key = 0;
+    bool is_write = false;  ///< Whether the request is a write or a delete. No placeholder shows this.
   };
 
   /// Receives the output and the exits of programs. If all nodes share one machine, `node` is node 0.
@@ -207,6 +211,15 @@ class Cluster {
   /// calls of their threads. Otherwise removes that fault.
   void stall(NodeId node, const Stall& stall, bool begins);
 
+  /// Begins or ends a fault on the node's disk, for its current and later programs. Client commands are
+  /// exempt.
+  void set_disk_fault(NodeId node, const DiskFault& fault, bool begins);
+  const host::DiskFaults& disk_faults(NodeId node) const { return *of(node).disk_faults; }
+  const HitsByFault& disk_hits() const { return disk_hits_; }
+
+  /// Whether faults may hit the packets of a client's request on the machine of its node.
+  bool is_exposed(const Details& request) const { return options_.exposes_writes && request.is_write; }
+
   /// The date that the machines' clocks showed at construction, in microseconds since 1970.
   Tick date() const;
 
@@ -230,8 +243,9 @@ class Cluster {
   void kill(NodeId node, bool wipe);
 
   /// Cuts the machine's power: the program dies, no packet leaves the machine until it boots again, and the
-  /// disk loses unsynced data unless `syncs_first`. Returns a description of the lost data.
-  std::string power_off(NodeId node, bool syncs_first);
+  /// disk loses unsynced data unless `syncs_first`. If `tears`, a random part of that data survives. Returns
+  /// a description of the lost data.
+  std::string power_off(NodeId node, bool syncs_first, bool tears = false);
 
   /// Whether the node's program is running, or is scheduled to start.
   bool runs(NodeId node) const { return of(node).runs; }
@@ -306,6 +320,7 @@ class Cluster {
     std::set<std::filesystem::path> surviving_shared_files = {};
     bool keeps_unsynced = false;  // Whether it lost power in real time, where unsynced data survives.
     std::unique_ptr<host::Disk> disk = {};
+    std::unique_ptr<host::DiskFaults> disk_faults = {};
     std::uint32_t mounts = 0;  // How many times the disk has been mounted.
     std::optional<Container> container = {};
     host::Boot boot = {};
@@ -368,6 +383,7 @@ class Cluster {
   host::net::NameServer name_server_{address_book_};
   host::net::OneHost host_;
   Identities identities_;
+  HitsByFault disk_hits_;
   // Data files that changed between time 0 and the first time their node went down.
   std::set<std::string> changed_files_;
   std::vector<Machine> all_;

@@ -101,7 +101,13 @@ void Cluster::prepare_disk(NodeId node) {
   if (options_.may_lose_power && is_virtual()) disk.follow_syncs(now());
 }
 
-std::string Cluster::power_off(NodeId node, bool syncs_first) {
+void Cluster::set_disk_fault(NodeId node, const DiskFault& fault, bool begins) {
+  Machine& machine = of(node);
+  begins ? machine.disk_faults->add(fault) : machine.disk_faults->remove(fault.name);
+  if (machine.runs) machine.program->end_delays_of_calls();
+}
+
+std::string Cluster::power_off(NodeId node, bool syncs_first, bool tears) {
   Machine& machine = of(node);
   if (machine.stack) machine.stack->set_power(false);
   kill(node, false);
@@ -109,7 +115,9 @@ std::string Cluster::power_off(NodeId node, bool syncs_first) {
   machine.has_power = false;
   if (machine.disk && !syncs_first) record_surviving_files(machine);
   machine.keeps_unsynced |= !is_virtual() && options_.may_lose_power && !syncs_first;
-  return machine.disk ? machine.disk->lose_power(now(), syncs_first) : "";
+  std::optional<RandomKey> tearing;
+  if (tears && is_virtual()) tearing = randomness().with("torn writes").with(node).with(machine.incarnations);
+  return machine.disk ? machine.disk->lose_power(now(), syncs_first, tearing) : "";
 }
 
 DataFiles Cluster::data_files_of(const Machine& machine) {

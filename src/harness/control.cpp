@@ -277,7 +277,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
     change.is_overdue = !has_exited && history_.lifecycles().of(node).is_leaving && !departure.is_hindered;
     change.words = !has_exited && !is_awaiting_restart ? "is killed after the grace" : "has left";
   } else {
-    const std::string lost = cluster_.power_off(node, takedown.syncs_first);
+    const std::string lost = cluster_.power_off(node, takedown.syncs_first, takedown.tears);
     change.stop_mode = NodeChange::StopMode::power_off;
     change.lost = takedown.wipe ? "" : lost;
     change.words = "loses power" + (change.lost.empty() ? "" : ", and with it " + lost);

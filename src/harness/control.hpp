@@ -46,6 +46,15 @@ class Control final : public faults::NodeControl {
   /// exit, and schedules any restart.
   bool has_exited(NodeId node, const ProcessExit& exit);
 
+  /// Returns the fault whose disk errors allow a process of the node to end with `exit`, or `kNoFault`.
+  ///
+  /// A process may exit or panic, but not hang or crash with a memory error, once its program has had an
+  /// error. It may need some time for that, so the tolerance outlasts the fault by 10 s.
+  FaultId disk_fault_tolerating(NodeId node, const ProcessExit& exit) const;
+
+  /// Records an exit of the node that `fault` tolerates, and restarts the node once its disk works.
+  void restart_after_disk_errors(NodeId node, const ProcessExit& exit, FaultId fault);
+
   /// Starts the nodes whose dependencies are now ready, and those whose restart policy is due. Call this
   /// after the client has updated which nodes are ready.
   void start_due();
@@ -77,6 +86,10 @@ class Control final : public faults::NodeControl {
   void unskew(NodeId node, double factor) override { cluster_.faults().unskew(node, factor, cluster_.now()); }
   void step_clock(NodeId node, Duration step) override;
   void set_dns_fault(NodeId node, const NameFault& fault, bool begins) override;
+  void set_disk_fault(NodeId node, const DiskFault& fault, bool begins) override;
+  void set_stray_client(NodeId node, const StrayClient& client, bool begins) override {
+    transport_->set_stray_client(node, client, begins);
+  }
   void stall(NodeId node, const Stall& stall, bool begins) override { cluster_.stall(node, stall, begins); }
 
  private:
@@ -100,6 +113,7 @@ class Control final : public faults::NodeControl {
   bool is_replaced_by_setup(NodeId node) const;
   void leave_out(NodeId job);
   bool is_stopping(NodeId node) const;
+  FaultId fault_named(const std::string& name) const;
   void go_down(NodeId node, const Departure& departure, bool has_exited = false);
   void record_change(NodeId node, history::NodeChange::Type what, std::string words,
                      std::optional<NodeId> removes = {});
@@ -114,6 +128,7 @@ class Control final : public faults::NodeControl {
   std::uint32_t busy_draws_ = 0;
   std::map<NodeId, Departure> departures_;
   std::map<NodeId, faults::Takedown> down_;  // The nodes that faults have taken down, and how.
+  std::map<NodeId, Tick> disk_errors_ended_;
   bool has_ended_ = false;
   bool is_settling_ = false;
 };

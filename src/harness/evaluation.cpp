@@ -133,6 +133,7 @@ void ProgramWorld::finish(metrics::Outcome& outcome, const std::optional<std::st
     run_result_.cannot_evaluate(checks::kForbidden, *why);
   checks_.finish(why_broken_off);
   checks::apply_tolerances(scenario_, history_.tolerances().all(), run_without, run_result_);
+  verify_tolerated_exits(run_without);
   checks::note_power_failure_damage(scenario_, run_result_);
   count_writes(outcome);
   if (!checks::violations_in(run_result_).empty()) {

@@ -47,6 +47,13 @@ class Orchestrator {
   /// Resets the node's restart count, as `docker start` does. Call this when a fault takes the node down.
   void forget_exits(NodeId node) { backoffs_[node].count = 0; }
 
+  /// `defer_restart` plans a restart for an unknown time, and `release_restart` makes such a restart due now.
+  void defer_restart(NodeId node) { restarts_[node] = {kNever, false}; }
+  void release_restart(NodeId node) {
+    if (const auto planned = restarts_.find(node); planned != restarts_.end() && planned->second.at == kNever)
+      planned->second.at = cluster_.now();
+  }
+
   bool has_restarts() const { return !restarts_.empty(); }
   bool will_restart(NodeId node) const { return restarts_.contains(node); }
   /// Cancels the node's pending restart, and returns whether there was one.

@@ -158,6 +158,8 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   bool misses_a_node() const;
   bool is_correct() const;
   void note_build(NodeId node);
+  void note_tolerated_exit(NodeId node, const ProcessExit& exit, FaultId fault, std::string_view who);
+  void verify_tolerated_exits(const checks::RunWithout& run_without);
   void note_silent_nodes();
   void take_stacks(NodeId node);
   void note_cut_log(NodeId node);
@@ -215,6 +217,13 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   // The faults of the current and later rounds, with their windows in run time.
   std::vector<scenario::Fault> remaining_faults_ = scenario_.faults;
   Tick round_ended_ = 0;
+  struct ToleratedExit {
+    metrics::Finding finding;
+    std::string last_words;
+    FaultId fault;
+  };
+  std::map<std::string, ToleratedExit> tolerated_exits_;  // The first one of each `checks::stem_of`.
+
   struct Sent {
     std::uint64_t messages;
     std::uint64_t requests;

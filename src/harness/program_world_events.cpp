@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "base/formatting.hpp"
+#include "base/text.hpp"
 #include "checks/crashes.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/signature.hpp"
@@ -61,11 +62,51 @@ void ProgramWorld::looped(NodeId node, const host::BusyLoop& loop) {
       .at = history_.has_begun() ? now() : 0});
 }
 
+/// Keeps an exit that follows a disk error until `verify_tolerated_exits`. `who` precedes the node's name.
+void ProgramWorld::note_tolerated_exit(NodeId node, const ProcessExit& exit, FaultId fault,
+                                       std::string_view who) {
+  const Log& log = cluster_.log(node);
+  metrics::Finding finding = checks::finding_of_end(
+      history_, who,
+      {now(), node, NodeChange::Type::crashed, kNoFault, history_.is_up(node), exit, "", log.end()});
+  tolerated_exits_.try_emplace(checks::stem_of(finding), finding, log.last_words(), fault);
+}
+
+/// A disk error explains an exit only if the same seed does not have that exit without disk errors. Such an
+/// exit becomes a warning, and any other one a crash.
+void ProgramWorld::verify_tolerated_exits(const checks::RunWithout& run_without) {
+  if (tolerated_exits_.empty()) return;
+  history::Tolerance tolerance = {history::Tolerance::Cause::disk_error, {}, {}, "", 0};
+  for (FaultId id = 1; const scenario::Fault& fault : scenario_.faults) {
+    if (fault.traits().fails_calls) tolerance.faults.push_back(id);
+    ++id;
+  }
+  const checks::ControlResult& control = run_without({&tolerance, 1});
+  for (auto& [stem, exit] : tolerated_exits_) {
+    auto& [finding, last_words, fault] = exit;
+    if (std::ranges::contains(control.findings, stem, checks::stem_of)) {
+      finding.text += ", as it does without disk errors" + last_words;
+      run_result_.add(checks::kCrashes, finding);
+      continue;
+    }
+    run_result_.add(
+        checks::kWarning,
+        {.text = fmt::format("{}, which is tolerated, since {} gave it a disk error{}", finding.text,
+                             quote(scenario_.faults.at(fault - 1U).name), last_words),
+         .kind = {"exits-on-disk-error", "a node may stop while its disk fails"},
+         .node = finding.node});
+  }
+}
+
 void ProgramWorld::ended(NodeId node, const ProcessExit& exit) {
   client().read_sent_responses(node);
   if (control_.has_left(node, exit)) return;
   cluster_.check_space();
   if (control_.has_exited(node, exit)) return;
+  if (const FaultId fault = control_.disk_fault_tolerating(node, exit); fault != kNoFault) {
+    note_tolerated_exit(node, exit, fault, "");
+    return control_.restart_after_disk_errors(node, exit, fault);
+  }
   const auto what = exit.by == ProcessExit::Cause::hang ? NodeChange::Type::hung : NodeChange::Type::crashed;
   const Log& log = cluster_.log(node);
   history_.add(
@@ -82,6 +123,8 @@ void ProgramWorld::ended(NodeId node, const ProcessExit& exit) {
 /// [[known]] entry matches each of them.
 void ProgramWorld::crashed_inside(NodeId node, const ProcessExit& exit) {
   constexpr int kMaxKept = 10;
+  if (const FaultId fault = control_.disk_fault_tolerating(node, exit); fault != kNoFault)
+    return note_tolerated_exit(node, exit, fault, "a process of ");
   Log& log = cluster_.log(node);
   metrics::Finding finding = checks::finding_of_end(
       history_, "a process of ",

@@ -28,7 +28,7 @@ bool Recovery::settle() {
   const Tick began = now();
   const Duration stability_window =
       scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStabilityWindow);
-  checks::RecoveryWait wait(scenario_.plan.limits, timing_.recovery_period, began - round_began_);
+  checks::RecoveryWait wait(scenario_, timing_.recovery_period, began - round_began_);
   if (!timing_.is_watched) stepper_.step_until(began + wait.recovery_period());
   world_.client().ask_all();
   std::uint64_t polls = 0;
@@ -109,7 +109,7 @@ void Recovery::watch_until_correct(Duration recovery_period) {
     const Tick settles = world_.settles();
     return settles == kNever ? kNever : std::max(settles, world_.correct_since() + timing_.min_correct_time);
   };
-  checks::RecoveryWait wait(scenario_.plan.limits, recovery_period, began - round_began_);
+  checks::RecoveryWait wait(scenario_, recovery_period, began - round_began_);
   metrics::RecoveryWaits& waits = world_.run_result().waits;
   const auto is_over = [&] {
     return !stepper_.is_running() || now() >= std::min(began + wait.recovery_period(), may_end());

@@ -76,6 +76,9 @@ class Transport : public history::Observer {
   /// Notifies the transport that a fault has added the slowdown `by` to the node, or has removed it.
   virtual void set_slow(NodeId node, faults::Slowdown& by, bool is_slow) = 0;
 
+  /// Starts or stops a client of the fault `stray-connection`.
+  virtual void set_stray_client(NodeId /*node*/, const StrayClient& /*client*/, bool /*begins*/) {}
+
   /// When everything that is now in flight will have arrived; kNever while faults still hold messages back.
   /// Used only if `PhaseTiming::is_watched` is false.
   virtual Tick last_arrival() const { return 0; }

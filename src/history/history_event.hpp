@@ -262,7 +262,7 @@ struct NodeChange {
     ready,
     crashed,
     hung,
-    killed,  ///< A fault took the node down (see `stop_mode`), or it exited under a restart policy.
+    killed,  ///< A fault took the node down (see `stop_mode`), or it exited and is allowed to.
     wiped,   ///< Like `killed`, and its data directory was emptied.
     paused,
     resumed,
@@ -287,7 +287,7 @@ struct NodeChange {
   std::string last_words = {};  ///< A quote from the log, worded to end a sentence.
   std::vector<std::string> log = {};
 
-  bool is_restarted = false;  ///< Whether a restart policy will start the node again.
+  bool is_restarted = false;  ///< Whether the node will be started again.
 
   // The next fields describe a node that a fault took down.
   StopMode stop_mode = StopMode::kill;
@@ -302,7 +302,7 @@ struct NodeChange {
   bool comes_back = false;  ///< Whether the fault that took the node down will restart it.
 
   bool is_killed() const { return what == Type::killed || what == Type::wiped; }
-  /// Whether the program exited by itself under a restart policy, which is not a crash.
+  /// Whether the program exited by itself under a restart policy or after a disk error, which is not a crash.
   bool is_supervised_exit() const { return is_killed() && exit; }
   bool goes_down() const { return is_killed() || what == Type::crashed || what == Type::hung; }
 };

@@ -69,15 +69,20 @@ bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
          std::ranges::none_of(lost, may_drop_voters);
 }
 
-/// Whether `fault` can keep a quorum from forming. Mild faults cannot: duplicates, up to 10% of random loss
-/// or corruption, a short delay, and a single short outage.
+/// Whether `fault` can keep a quorum from forming. Mild faults cannot: duplicates, sliced data, stray
+/// connections, up to 10% of random loss or corruption, a short delay, and a single short outage.
 bool can_block_quorum(const scenario::Fault& fault) {
   using scenario::Effect;
+  if (scenario::names_initiator(fault)) return false;  // It hits only clients.
   const bool is_brief = fault.window.every == 0 && fault.window.length <= kBelowElectionTimeout;
   switch (fault.effect) {
     case Effect::copies:
     case Effect::settles:
+    case Effect::slices:
+    case Effect::connects:
       return false;
+    case Effect::hinders_disks:
+      return !is_brief || fault.traits().fails_calls;
     case Effect::delays:
     case Effect::reorders:
       return !is_short_delay(fault);

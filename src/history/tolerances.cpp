@@ -33,6 +33,8 @@ bool Tolerance::explains(metrics::Symptom symptom) const {
       return is_among({exit, missing_data, order, peer_view, refusal, silence});
     case Cause::failed_join:
       return symptom == exit;
+    case Cause::disk_error:
+      return is_among({crash, exit});
     case Cause::damage:
       return !is_among({crash, exit, failed_start});
     case Cause::wrong_clock:

@@ -33,6 +33,7 @@ struct Tolerance {
     dead_seed,  ///< When a node started, all peers through which it could join were permanently down.
     /// A node of a program that is not durable went down, perhaps before it had relayed a write.
     lost_memory,
+    disk_error,  ///< A process has had an error from the fault `disk`. `harness::Control` tracks this cause.
   };
 
   Cause cause;

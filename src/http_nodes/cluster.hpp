@@ -104,6 +104,9 @@ class Cluster final : private NodeHandler {
   bool is_from_peer(NodeId node, std::string_view ticket) const override {
     return client_.awaits(node, ticket);
   }
+  std::uint16_t injected_status(NodeId node, std::string_view ticket) const override {
+    return client_.injected_status(node, ticket);
+  }
   GossipResponse on_gossip(NodeId node, const std::optional<wire::Body>& body,
                            std::string_view ticket) override;
   GossipResponse on_peer_gossip(NodeId node, const std::optional<wire::Body>& body);

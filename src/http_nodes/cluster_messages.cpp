@@ -89,7 +89,8 @@ GossipResponse Cluster::on_peer_gossip(NodeId node, const std::optional<wire::Bo
   engine_.receive_request(at, message, std::move(payload), transfer_time);
   nodes_[node].answer = engine_.reply().answer;
   nodes_[node].has_dropped_response = !engine_.reply().is_delivered;
-  if (!engine_.reply().is_delivered) return {GossipResponse::Kind::dropped};
+  if (!engine_.reply().is_delivered)
+    return {.kind = GossipResponse::Kind::dropped, .error_status = message.error_status()};
   if (!is_accepted) return {body ? GossipResponse::Kind::full : GossipResponse::Kind::invalid};
   return response_to(*body);
 }

@@ -43,6 +43,11 @@ class GossipClient {
   /// Whether a request with this ticket is in flight to the node, and has not been handled yet.
   bool awaits(NodeId node, std::string_view ticket) const;
 
+  /// See `Transfer::injected_status`. Returns 0 if no request is in flight to the node.
+  std::uint16_t injected_status(NodeId node, std::string_view ticket) const {
+    return peers_[node].transfer ? peers_[node].transfer->injected_status(ticket) : std::uint16_t{0};
+  }
+
   /// Marks the request in flight to `node` as handled, and returns its message.
   const engine::Event& deliver(NodeId node);
 

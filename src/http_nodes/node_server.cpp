@@ -89,6 +89,9 @@ void NodeServer::stop() {
 void NodeServer::on_request(evhttp_request* request, void* self) {
   auto& server = *static_cast<NodeServer*>(self);
   server.loop_.guard([&] {
+    if (const std::uint16_t status =
+            server.handler_.injected_status(server.id_, header_of(request, kTicketHeader)))
+      return server.reply(request, status, nullptr, "");
     if (!server.handler_.defer(server.id_, request)) server.respond(request);
   });
 }
@@ -148,6 +151,7 @@ void NodeServer::serve_gossip(evhttp_request* request) {
           request, 400, "Bad Request",
           "the body must be a version, a decimal number from 1 to 2^63-1, or JSON such as {\"tells\": [7]}");
     case GossipResponse::Kind::dropped:
+      if (response.error_status != 0) return reply(request, response.error_status, nullptr, "");
       // Cuts the connection. That is safe: evhttp does not use the connection after this handler returns.
       return evhttp_connection_free(evhttp_request_get_connection(request));
   }

@@ -33,10 +33,11 @@ struct GossipResponse {
     json,          ///< The response is `body`.
     full,          ///< The cluster accepts no more versions.
     stale_ticket,  ///< The ticket matches no message in flight, so the node ignored the request.
-    dropped,       ///< A fault drops the response: the node closes the connection.
-    invalid,       ///< The body was not a valid message.
+    dropped,  ///< A fault drops the response: the node sends `error_status`, or else closes the connection.
+    invalid,  ///< The body was not a valid message.
   } kind;
   std::string body = {};
+  std::uint16_t error_status = 0;
 };
 
 /// The interface through which a `NodeServer` calls the cluster. All calls come on the thread of the event
@@ -52,6 +53,10 @@ class NodeHandler {
 
   /// Whether the ticket belongs to a peer's message that is in flight to `node`.
   virtual bool is_from_peer(NodeId node, std::string_view ticket) const = 0;
+
+  /// Returns the error status with which a fault answers the request with this ticket in place of the node,
+  /// or 0.
+  virtual std::uint16_t injected_status(NodeId /*node*/, std::string_view /*ticket*/) const { return 0; }
 
   /// Handles PUT /gossip at `node`. `body` is empty if it was not a valid message. Most external clients send
   /// no ticket, but they may make one up.

@@ -87,8 +87,9 @@ void Transfer::prepare(GossipRequest request, CURLU* url) {
   set(CURLOPT_CURLU, url);
   // If a fault cuts the connection, the request announces one byte more than it sends, so that the node never
   // gets it completely.
-  set(CURLOPT_POSTFIELDSIZE, static_cast<long>(body.size()) + (message().cut ? 1 : 0));
-  set(CURLOPT_POSTFIELDS, message().cut ? nullptr : body.data());
+  const bool is_cut = message().cut && message().error_status() == 0;
+  set(CURLOPT_POSTFIELDSIZE, static_cast<long>(body.size()) + (is_cut ? 1 : 0));
+  set(CURLOPT_POSTFIELDS, is_cut ? nullptr : body.data());
   set(CURLOPT_POST, 1L);
   // A node's raised size limit only applies to new connections: see `NodeServer::expect_body`.
   const long has_own_connection = body.size() > kMaxJsonBodyBytes ? 1 : 0;

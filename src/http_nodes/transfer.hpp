@@ -50,6 +50,13 @@ class Transfer {
 
   /// Whether the request has this ticket, and its node has not handled it yet.
   bool awaits(std::string_view ticket) const { return is_undelivered() && ticket == ticket_; }
+
+  /// If the request has this ticket, and a fault answers it in place of its node, returns the status.
+  /// Otherwise 0.
+  std::uint16_t injected_status(std::string_view ticket) const {
+    return message().cut && ticket == ticket_ ? message().error_status() : std::uint16_t{0};
+  }
+
   bool is_undelivered() const { return !was_delivered_ && !request_.message.cut; }
   void mark_delivered() { was_delivered_ = true; }
 

@@ -18,7 +18,9 @@ Losses losses_of(const Outcome& outcome, bool of_servers) {
 
   // The commit counter counts a dropped request as one message, in place of its packets.
   Loss requests = {0, sum_of(kExposedRequests)};
+  // An older store has no `kLostRequests`. Its faults dropped every request that they hit.
   for (const FaultHits& fault : outcome.faults) requests.dropped += fault.units.requests;
+  requests.dropped = sum_of(kLostRequests).value_or(requests.dropped);
   all.dropped -= requests.dropped;
   if (all.sent) *all.sent -= requests.dropped;
   all.dropped += sum_of(kLostFragments).value_or(0);

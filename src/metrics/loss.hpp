@@ -17,6 +17,9 @@ namespace hearsay::metrics {
 inline constexpr std::string_view kExposedMessages = "exposed_messages";
 inline constexpr std::string_view kExposedRequests = "exposed_requests";
 
+/// The name in `ProgramResult::stats` for the HTTP requests between servers that faults have dropped.
+inline constexpr std::string_view kLostRequests = "lost_requests";
+
 /// Names in `ProgramResult::stats` for IP fragments. `Outcome::messages` counts a fragmented datagram as one
 /// message, so these count its additional fragments, and how many of those were lost.
 inline constexpr std::string_view kFragments = "fragments";

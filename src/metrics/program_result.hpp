@@ -16,6 +16,7 @@
 #include "base/build.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "metrics/activity.hpp"
 #include "metrics/effort.hpp"
 #include "metrics/finding.hpp"
 #include "metrics/metric_stats.hpp"
@@ -135,6 +136,7 @@ struct ProgramResult {
     std::vector<NodeId> seeds = {};
     /// One entry for each node if some nodes run in container images, and otherwise empty.
     std::vector<Service> services = {};
+    std::set<Activity> activities = {};
   } traffic = {};
 
   /// The sanitizer builds among the programs that became ready. Not stored.

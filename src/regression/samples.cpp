@@ -122,6 +122,7 @@ void add_traffic_parts(const metrics::ProgramResult& programs, Samples& samples)
 void add_results(const metrics::Outcome& outcome, Samples& samples) {
   if (!outcome.programs) return;
   for (const checks::MetricSpec* metric : checks::metric_specs()) {
+    if (!metric->is_compared) continue;
     add_row_of(*metric, *outcome.programs, samples);
     if (metric->is_traffic) add_row_of({.name = metric->per, .meaning = ""}, *outcome.programs, samples);
     add_row_of({.name = metric->net, .meaning = "", .total = metric->total}, *outcome.programs, samples);

@@ -22,7 +22,7 @@ using scenario::Fault;
 std::string key_of_probability(const Fault& fault) { return fmt::format("fault.{}.probability", fault.name); }
 
 bool loses_requests(const Fault& fault) {
-  return faults::kind_of(fault).target == faults::TargetTraffic::losses &&
+  return faults::kind_of(fault).target == faults::TargetTraffic::messages &&
          faults::TrafficFilter(fault).takes_requests() && !fault.traits().spares_requests;
 }
 
@@ -122,7 +122,9 @@ metrics::Losses losses_without_cuts(const scenario::Scenario& scenario, const me
   double cut = 0;
   double other_hits = 0;
   for (std::size_t i = 0; i < std::min(scenario.faults.size(), outcome.faults.size()); ++i) {
-    if (!scenario.faults[i].may_drop()) continue;
+    if (!scenario.faults[i].may_drop() ||
+        (scenario.programs.server && scenario::names_initiator(scenario.faults[i])))
+      continue;
     const metrics::FaultHits& fault = outcome.faults[i];
     const auto [is_cut, hits] =
         steps.emplace_back(scenario.faults[i].effect == scenario::Effect::separates,

@@ -15,7 +15,15 @@ void spell_out_faults(Table& tree, const char* state, const char* protocol) {
   }
 }
 
+void spell_out_http_delays(Table& tree, const char* unit) {
+  for (Table* fault : tree.entries_of("fault"))
+    if (const std::string protocol = (*fault)["protocol"].text();
+        (*fault)["kind"].text() == "delay" && (protocol == "http" || protocol == "any"))
+      fault->set_missing("per", Text{unit, {}});
+}
+
 Table as_saved(Table tree) {
+  spell_out_http_delays(tree);
   spell_out_faults(tree, tree.find("nodes") == nullptr ? "wipe" : "keep", "ip");
   tree.set("format", kFormatOfScenarios);
   return tree;

@@ -1,8 +1,8 @@
 #pragma once
 
-// Writes the default values of two keys of [[fault]] into a saved scenario, so that the file keeps its
+// Writes the default values of some keys of [[fault]] into a saved scenario, so that the file keeps its
 // meaning if a later release changes those defaults. The keys are `state` (whether a killed node keeps its
-// data) and `protocol` (which traffic the fault hits).
+// data), `protocol` (which traffic the fault hits) and `per` (the unit in which HTTP is delayed).
 
 #include "scenario/tree.hpp"
 
@@ -12,8 +12,11 @@ namespace hearsay::scenario {
 /// the key is missing. A fault that drops responses gets the protocol "http".
 void spell_out_faults(Table& tree, const char* state, const char* protocol);
 
+/// Sets `per` to `unit` in each delay of HTTP traffic, where the key is missing.
+void spell_out_http_delays(Table& tree, const char* unit = "request");
+
 /// Returns `tree` as it is saved: with the key `format` set to the current version of the file format, and
-/// with the current defaults of `state` and `protocol` written out.
+/// with the current defaults of these keys written out.
 Table as_saved(Table tree);
 
 }  // namespace hearsay::scenario

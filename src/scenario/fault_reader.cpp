@@ -55,10 +55,10 @@ class FaultReader {
       const bool lasts = kind->lasting && !is_momentary;
       fault_.effect = is_momentary ? kind->momentary_effect : kind->effect;
       fault_.is_on_messages = kind->on_messages;
-      fault_.is_uniform = kind->is_uniform;
       fault_.traits_of = kind->traits;
       find_ramp(*kind);
       read_parameters(kind->declaration);
+      fault_.is_uniform = kind->is_uniform && !fault_.traits().is_selective;
       read_selectors(*kind);
       read_traffic_filter(*kind);
       read_window(lasts);
@@ -117,6 +117,10 @@ class FaultReader {
         if (const Member* member = fields_.take(key_of(parameter)))
           fields_.refuse(*member, "is already set by \"ramp\": remove one of them",
                          fmt::format("one of {} and \"ramp\"", quote(parameter.name)));
+      } else if (!parameter.certain_with.empty() && table_.find(parameter.certain_with) != nullptr &&
+                 table_.find(parameter.name) == nullptr) {
+        fields_.take(key_of(parameter));
+        fault_.parameters.emplace(parameter.name, 1.0);
       } else {
         read_parameter(parameter, context_.members, fields_, fault_);
       }
@@ -131,9 +135,9 @@ class FaultReader {
       const std::string why =
           fault_.kind + (kind.on_messages ? " uses \"between\" instead" : " acts on nodes, not on messages");
       const std::string allowed = kind.on_messages ? "\"between\"" : "\"nodes\"";
-      // Some kinds declare a parameter called `from`.
-      if (!fields_.is_known("from")) refuse_key("from", why, allowed);
-      refuse_key("to", why, allowed);
+      // Some kinds on nodes declare a parameter with one of these names.
+      for (const std::string_view key : {"from", "to"})
+        if (!fields_.is_known(key)) refuse_key(key, why, allowed);
     }
   }
 
@@ -141,7 +145,8 @@ class FaultReader {
   void read_traffic_filter(const FaultKind& kind) {
     if (!kind.on_messages) {
       for (const std::string_view key : {"protocol", "port", "opened_by"})
-        refuse_key(key, fault_.kind + " acts on nodes, not on messages", "\"nodes\"");
+        if (!fields_.is_known(key))
+          refuse_key(key, fault_.kind + " acts on nodes, not on messages", "\"nodes\"");
       return;
     }
     fields_.read(keys_.protocol, fault_.protocol);

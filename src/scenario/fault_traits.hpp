@@ -22,8 +22,14 @@ struct FaultTraits {
   // The effect on messages. A parameter that the key `ramp` changes over time has no value here.
   std::optional<double> probability = {};
   const DurationModel* delay = nullptr;
+  /// Whether a further key, such as `larger_than`, exempts some messages from a kind that is otherwise
+  /// uniform.
+  bool is_selective = false;
   bool spares_requests = false;
   bool drops_responses = false;
+  bool forgets_connections = false;  ///< Whether TCP connections stay broken after the fault has ended.
+
+  bool fails_calls = false;  ///< Whether system calls of the nodes get errors.
 
   // How the fault takes nodes down.
   /// The time until a node restarts. Not set if the nodes stay down, or if the time is ramped.

@@ -55,6 +55,10 @@ struct NodeOfValue {
   }
   Node operator()(Duration time) const { return time_node(time); }
   Node operator()(std::uint64_t count) const { return number_node(count); }
+  Node operator()(Range range) const {
+    return range.min == range.max ? Node{{}, range.min}
+                                  : node_of(fmt::format("{}..{}", range.min, range.max));
+  }
   Node operator()(const std::vector<PartitionSides>& sides) const { return node_of_sides(sides); }
   Node operator()(const std::vector<std::string>& texts) const {
     Array all;

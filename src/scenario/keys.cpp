@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scenario/decode.hpp"
+#include "scenario/fault_defaults.hpp"
 #include "scenario/fault_reader.hpp"
 #include "scenario/load.hpp"
 #include "scenario/settings.hpp"
@@ -73,6 +74,7 @@ std::map<std::string, std::string> keys_of(const std::filesystem::path& path, co
   apply(settings, tree, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   name_faults(tree);
+  spell_out_http_delays(tree);
   return keys_of(tree);
 }
 

@@ -149,6 +149,7 @@ class ChainLoader {
     }
     if (is_old) notify(path, notice_on_age(tree, true));
     if (is_old) upgrade_defaults(tree);
+    if (tree.find("format") != nullptr) upgrade_http_delays(tree);
     return keeps_its_defaults ? as_saved(std::move(tree)) : tree;
   }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+
 #include "base/time.hpp"
 
 namespace hearsay::scenario {
@@ -108,6 +109,9 @@ struct MetricSpec {
   /// it is `asked` if a key in the description enables it, and otherwise `seen`. A run of `try` has a verdict
   /// only if it has measured at least one `seen` or `asked` metric, and has evaluated every `asked` one.
   enum class State : std::uint8_t { none, seen, asked } state = State::none;
+
+  /// Whether baselines record the metric, and comparisons of two builds test it for a regression.
+  bool is_compared = true;
 
   /// Returns the text of the expectation that the metric is 0.
   std::string expectation() const { return word.empty() ? std::string(name) + " == 0" : std::string(word); }

@@ -98,10 +98,14 @@ void upgrade_defaults(Table& tree) {
     tree.table_at("publish").set_missing("versions", kWrites);
 }
 
+void upgrade_http_delays(Table& tree) { spell_out_http_delays(tree, "packet"); }
+
 std::string upgraded_text(const std::string& text, const std::string& file,
                           std::vector<std::string> settings) {
   Table tree = parse_toml(text, file);
-  if (tree.find("format") != nullptr) return text;
+  const std::string as_stored = to_toml(tree);
+  upgrade_http_delays(tree);
+  if (tree.find("format") != nullptr) return to_toml(tree) == as_stored ? text : to_toml(tree);
   std::erase_if(settings,
                 [](const std::string& each) { return !each.starts_with("fault.loss.probability="); });
   std::vector<InputProblem> reported_later;

@@ -26,6 +26,10 @@ std::string notice_on_age(const Table& tree, bool is_old);
 void upgrade_own_keys(Table& tree);
 void upgrade_defaults(Table& tree);
 
+/// Releases up to 0.14 delayed each packet of an HTTP connection, and had no key `per`. Later ones write that
+/// key into each scenario that they save. So call this for a saved scenario of any format.
+void upgrade_http_delays(Table& tree);
+
 /// Returns `text` upgraded to the current format. It is a complete scenario that is embedded in stored
 /// results: the store of a sweep, the output of a shard, or the history of nightly searches. `settings` are
 /// the --set values with which the result was produced. They matter because the one from --loss adds a drop

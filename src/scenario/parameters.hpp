@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/check.hpp"
+#include "base/parameter.hpp"
 #include "base/random_duration.hpp"
 #include "base/time.hpp"
 #include "scenario/selector.hpp"
@@ -21,11 +22,12 @@ namespace hearsay::scenario {
 ///  - duration, step: `Duration`
 ///  - duration_range: `DurationModel`
 ///  - count: `std::uint64_t`
+///  - count_range: `Range`
 ///  - nodes: `Selector`
 ///  - sides: a vector of `PartitionSides`
-///  - choice, command, name, pattern: a string
+///  - choice, command, name, pattern, glob: a string
 ///  - domains: a vector of strings
-using Value = std::variant<double, Duration, DurationModel, std::uint64_t, Selector,
+using Value = std::variant<double, Duration, DurationModel, std::uint64_t, Range, Selector,
                            std::vector<PartitionSides>, std::string, std::vector<std::string>>;
 
 /// Parameter values by name. Every declared parameter is present, except one whose default is "never" or

@@ -69,6 +69,7 @@ struct ProgramConfig {
   bool is_durable_by_default = true;  ///< Whether the description omits the key `durable`.
   /// Whether the check for forbidden log lines (the key `forbid`) passes even if the nodes log nothing.
   bool has_silent_log = false;
+  bool needs_restart_after_disk_error = false;
   /// Whether a version belongs to the node that acknowledged it, and must disappear everywhere when that node
   /// drops it.
   bool owned = false;

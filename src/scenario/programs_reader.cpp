@@ -142,6 +142,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.read(keys.stop_within, programs.stop_within);
   fields.read(keys.owned, programs.owned);
   fields.read(keys.silent_log, programs.has_silent_log);
+  fields.read(keys.restart_after_disk_error, programs.needs_restart_after_disk_error);
   // The [[nodes.group]] tables come last, because their reader recognizes only those keys of [nodes] that
   // have been read by now.
   read_node_groups(fields, nodes->node.table(), members, programs, problems);

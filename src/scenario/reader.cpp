@@ -12,6 +12,7 @@
 #include "scenario/declared/tables.hpp"
 #include "scenario/default_writes.hpp"
 #include "scenario/expectation_reader.hpp"
+#include "scenario/fault_defaults.hpp"
 #include "scenario/fault_reader.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/gossip_reader.hpp"
@@ -380,6 +381,7 @@ std::string effective_toml(const std::filesystem::path& path, const Registry& kn
   // `world` has no effect on programs.
   if (world != nullptr && is_setting(world->node.where) && tree.find("nodes") != nullptr) tree.erase("world");
   if (tree.find("name") == nullptr) tree.set_text("name", default_name(path), {path.string()});
+  spell_out_http_delays(tree);
   return to_toml(tree.set("format", kFormatOfScenarios));
 }
 

@@ -34,6 +34,10 @@ auto all_selectors(auto& fault) {
 std::vector<Selector*> selectors_in(Fault& fault) { return all_selectors(fault); }
 std::vector<const Selector*> selectors_in(const Fault& fault) { return all_selectors(fault); }
 
+bool names_initiator(const Fault& fault) {
+  return std::ranges::contains(selectors_in(fault), Selector::Kind::initiator, &Selector::kind);
+}
+
 std::set<std::string> roles_in(const Fault& fault) {
   std::set<std::string> roles = {fault.role};
   for (const Selector* selector : selectors_in(fault)) roles.insert(selector->role);

@@ -164,7 +164,8 @@ enum class Effect : std::uint8_t {
   drops,
   separates,  ///< Drops all messages between two sides.
   damages,
-  resets,  ///< Resets connections.
+  resets,  ///< Breaks connections, or fails the requests on them.
+  slices,  ///< Splits TCP data into pieces.
   delays,
   reorders,
   copies,
@@ -173,10 +174,12 @@ enum class Effect : std::uint8_t {
   stops,
   pauses,
   slows,
-  stalls,    ///< Delays the system calls of threads.
-  skews,     ///< Skews clocks.
-  steps,     ///< Makes wall clocks jump.
-  misleads,  ///< Disrupts DNS lookups.
+  stalls,         ///< Delays the system calls of threads.
+  skews,          ///< Skews clocks.
+  steps,          ///< Makes wall clocks jump.
+  misleads,       ///< Disrupts DNS lookups.
+  hinders_disks,  ///< Delays or fails writes and syncs.
+  connects,       ///< Opens connections from outside the cluster.
   joins,
   requests,  ///< Sends a request as an operator would.
   settles,   ///< Ends a round, so that the cluster is checked.
@@ -256,6 +259,9 @@ std::vector<const Selector*> selectors_in(const Fault& fault);
 /// Returns the roles, such as "primary", by which the fault selects nodes or which its action requires.
 /// Hearsay must find out which nodes have them before the fault can start.
 std::set<std::string> roles_in(const Fault& fault);
+
+/// Whether a selector of the fault is "initiator". Among servers, such a fault hits only the clients' writes.
+bool names_initiator(const Fault& fault);
 
 /// Whether the fault's start or its targets are determined only during the run, by a log line or a role.
 inline bool has_trigger(const Fault& fault) { return fault.when || !roles_in(fault).empty(); }

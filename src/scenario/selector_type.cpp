@@ -18,7 +18,7 @@ std::string allowed_of(SelectorContext what) {
   if (what == SelectorContext::group)
     return "nodes of a group: 3, \"0..9\", [1, 4], { count = 2 } or { share = \"10%\" }";
   if (what == SelectorContext::latencies) return "a selector of nodes: \"*\", 3, \"0..9\" or [1, 4]";
-  const bool has_initiator = what == SelectorContext::senders || what == SelectorContext::side;
+  const bool has_initiator = what != SelectorContext::nodes;
   const std::string_view initiator = has_initiator ? "\"initiator\", " : "";
   return fmt::format(
       "a selector of nodes: \"*\", {}3, \"0..9\", [1, 4], {{ count = 2 }} or {{ share = \"10%\" }}",
@@ -86,10 +86,9 @@ class SelectorReader {
   Result initiator() const {
     switch (what_) {
       case SelectorContext::senders:
+      case SelectorContext::receivers:
       case SelectorContext::side:
         return Selector{Selector::Kind::initiator};
-      case SelectorContext::receivers:
-        return bad_value("cannot be \"initiator\": the initiator receives no messages");
       case SelectorContext::latencies:
       case SelectorContext::group:
         return bad_value("cannot be \"initiator\": the initiator belongs to no group");

@@ -96,6 +96,23 @@ ValueType<std::int64_t> count(const Parameter& parameter, const ClusterNames& me
   return max == kAllNodes ? count_of_nodes(min, members, example) : whole_number(min, max, example);
 }
 
+/// The type for a whole number, or for a range of them such as "1..100".
+ValueType<Range> count_range(Range limits) {
+  const std::string allowed = fmt::format(
+      "a whole number from {} to {}, such as 20, or a range, such as \"1..100\"", limits.min, limits.max);
+  return type_of<Range>(allowed, [limits](const Node& node) -> std::optional<Range> {
+    std::optional<std::int64_t> min;
+    std::optional<std::int64_t> max;
+    if (const auto number = node.as<std::int64_t>()) min = max = *number;
+    if (const std::string_view text = node.text(); text.contains("..")) {
+      min = parse_number<std::int64_t>(trimmed(text.substr(0, text.find(".."))));
+      max = parse_number<std::int64_t>(trimmed(text.substr(text.find("..") + 2)));
+    }
+    if (!min || !max || *min < limits.min || *min > *max || *max > limits.max) return {};
+    return Range{*min, *max};
+  });
+}
+
 ValueType<Duration> span(const Parameter& parameter) {
   const bool has_default = parse_duration(parameter.fallback).has_value();
   return duration(parameter.limits().min, has_default ? parameter.fallback : "100ms");
@@ -233,6 +250,10 @@ ValueType<Value> value_of(const Parameter& parameter, const ClusterNames& member
       return as_value<std::vector<std::string>>(one_or_more(domain_name()));
     case ParameterType::count:
       return as_value<std::uint64_t>(count(parameter, members));
+    case ParameterType::count_range:
+      return as_value<Range>(count_range(parameter.limits()));
+    case ParameterType::glob:
+      return as_value<std::string>(plain_text("*.wal"));
     case ParameterType::number:
       return as_value<double>(number());
     case ParameterType::rate:

@@ -171,7 +171,7 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
   checks::WaitExtension extension(
       test.busy_until(),
       {test.recovery_period(), confirmed.result.run_result().work, confirmed.result.missing()},
-      learned_.longest_wait);
+      learned_.longest_wait, checks::longest_extension_for(confirmed.result.scenario.faults));
   if (!program_.server()) test.test.is_timed = false;
   test.test.budget = extension.budget();
   const auto run_with = [&](Duration recovery_period) {

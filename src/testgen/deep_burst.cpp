@@ -193,11 +193,11 @@ class DeepBurstGenerator {
       builder_.add(step_of({generator, random, last.node, at, (end - at) / kMillisecond * kMillisecond}));
   }
 
-  /// Adds a partition, drop or thread stall that lasts for the whole burst.
+  /// Adds a partition, drop, thread stall or slicing of TCP data that lasts for the whole burst.
   void draw_background(const RandomSource& random) {
     const Duration length = std::max(builder_.test.steps_end() - begin_, burst_.longest);
     if (const StepGenerator* const generator =
-            generator_among({Effect::separates, Effect::drops, Effect::stalls}, random))
+            generator_among({Effect::separates, Effect::drops, Effect::stalls, Effect::slices}, random))
       builder_.add(step_of({generator, random, node(random), begin_, length}));
   }
 

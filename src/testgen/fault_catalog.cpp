@@ -30,6 +30,8 @@ bool is_allowed(const StepGenerator& generator, const FaultCatalog& catalog,
   const bool has_no_datagrams = traffic.udp.empty() && !traffic.tcp.empty() &&
                                 generator.kind->target == faults::TargetTraffic::datagrams;
   if (generator.kind->known.effect == scenario::Effect::misleads && !traffic.most_looked_up) return false;
+  if (const auto needs = generator.generator->needs; needs && !traffic.activities.contains(*needs))
+    return false;
   return !std::ranges::contains(search.without, generator.kind->known.declaration.name) &&
          !has_no_datagrams &&
          (place == FaultGenerator::Position::anywhere || catalog.program.programs.server) &&

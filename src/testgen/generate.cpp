@@ -56,6 +56,9 @@ class Generator {
         [](const StepGenerator* generator) { return generator->generator->suits_long_runs; }, false);
     if (shape_.steps == Steps::long_fault && !lasting.empty())
       return draw_long_fault(*lasting[turn_.count / 2 % lasting.size()]);
+    if (const StepGenerators idle = placed(Place::between_rare_writes);
+        shape_.steps == Steps::rare_writes && !idle.empty())
+      return draw_long_fault(*idle[turn_.count % idle.size()]);
     if (shape_.steps == Steps::pairs && !catalog_.pairs.empty()) return draw_run_of_pairs();
     draw_cluster(shape_.late);
     draw_knobs();

@@ -138,6 +138,14 @@ const SearchScale& scale_of_servers() {
                                                 .variety = {1, 6},
                                                 .turns = {2, 6},
                                                 .tempos = tempos},
+                                               {.name = "rare writes",
+                                                .weight = 2,
+                                                .early_weight = 4,
+                                                .steps = Steps::rare_writes,
+                                                .load = Load::steady,
+                                                .nodes = {3},
+                                                .seconds = {210},
+                                                .writes = {3}},
                                                {.name = "backlog",
                                                 .weight = 1,
                                                 .steps = Steps::long_fault,
@@ -152,7 +160,7 @@ const SearchScale& scale_of_servers() {
                                                 .nodes = {3},
                                                 .seconds = {1'080, 1'320},
                                                 .writes = {10}}},
-                                    .early_runs = 77,
+                                    .early_runs = 81,
                                     .laps = {{40 * kSecond, kRecoveryPeriod, 40, 5},
                                              {40 * kSecond, kRecoveryPeriod, 80, 7},
                                              {120 * kSecond, kRecoveryPeriod, 80, 7},
@@ -237,7 +245,10 @@ const SharedOdds& odds() {
                   {Effect::pauses, 4},
                   {Effect::drops, 4},
                   {Effect::delays, 2},
-                  {Effect::stalls, 2}}};
+                  {Effect::stalls, 2},
+                  {Effect::hinders_disks, 3},
+                  {Effect::resets, 2},
+                  {Effect::slices, 1}}};
   return all;
 }
 

@@ -45,6 +45,9 @@ struct RunShape {
     pairs,   ///< Each round tests two basic steps, such as a pause and a kill, together. See pairs.hpp.
     /// One node is unreachable for far longer, or misses far more writes, than programs usually allow for.
     long_fault,
+    /// A few writes with long pauses, under one fault on idle connections. Without such a fault, like
+    /// `chains`.
+    rare_writes,
   };
   enum class Load : std::uint8_t {
     /// Clients write until well after the last step. A program without a disk may lose earlier writes in a
@@ -86,7 +89,7 @@ struct RunShape {
   NumberRange turns = {};    ///< The approximate duration of all bursts, in units of `SearchScale::turn`.
   std::vector<Duration> tempos = {};  ///< The choices for a run's maximum step duration.
 
-  // For `Steps::long_fault`: the fault's length, and the number of writes during it.
+  // For `Steps::long_fault` and `Steps::rare_writes`: the fault's length, and the number of writes during it.
   NumberRange seconds = {};
   NumberRange writes = {};
 };

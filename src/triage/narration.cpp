@@ -104,6 +104,8 @@ class Narration {
 
   /// Describes what went wrong with a message. Returns "" if it arrived normally.
   std::string fate_of(const Event& sent) const {
+    if ((sent.marks & kErrorStatus) != 0 && sent.fault != kNoFault) return "a proxy answers it with an error";
+    if ((sent.marks & kForgotten) != 0) return "a firewall has forgotten its connection";
     if (sent.fault != kNoFault)
       return scenario_.faults.at(sent.fault - 1U).effect == scenario::Effect::separates
                  ? "the partition drops it"

@@ -37,6 +37,12 @@ std::string cause(const FaultHits& fault, const scenario::Fault& rule, Duration 
     return fmt::format("it never started (it starts at {}, after the end)", format_duration(opens));
   }
   if (rule.effect == scenario::Effect::misleads) return "no node looked up such a name while it lasted";
+  if (rule.effect == scenario::Effect::connects)
+    return "its nodes did not listen on such a TCP port while it lasted";
+  if (rule.effect == scenario::Effect::hinders_disks)
+    return fault.eligible == 0
+               ? "its nodes made no such call on their own disks while it lasted"
+               : fmt::format("its probability spared all {}", format_count(fault.eligible, "call"));
   if (fault.on_nodes) return cause_on_nodes(fault, first_publish);
   if (fault.eligible == 0) return "nothing matched it while it lasted";
   if (fault.expected_hits < static_cast<double>(fault.eligible)) {

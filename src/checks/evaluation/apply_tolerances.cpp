@@ -39,6 +39,7 @@ std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Tolera
     case Tolerance::Cause::death:
     case Tolerance::Cause::failure:
     case Tolerance::Cause::deadlock:
+    case Tolerance::Cause::disk_error:
       break;
   }
   return {kFewerWriters, &kNeedsTheDead};

@@ -151,6 +151,18 @@ std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log) {
   return report_without_trace(exit, naming_parts_of(exit.output->lines()));
 }
 
+bool is_memory_error(const ProcessExit& exit, Lines log) {
+  // With these signals, only an assertion that crashes on purpose has a report.
+  if (exit.has_signal(SIGSEGV) || exit.has_signal(SIGBUS)) return !crash_report_of(exit, log);
+  // Runtimes, sanitizers and allocators catch the error, print it, and then exit or abort.
+  static const Pattern caught(
+      R"(SIGSEGV|SIGBUS|Segmentation fault|AddressSanitizer|MemorySanitizer|double free|)"
+      R"(stack smashing|^(?:free|malloc|realloc|munmap_chunk)\(\): |)"
+      R"(^corrupted (?:size vs|double-linked|top size))");
+  return std::ranges::any_of(exit.output ? exit.output->lines() : std::vector(log.begin(), log.end()),
+                             [](std::string_view line) { return caught.is_in(line); });
+}
+
 std::string place_of(const ProcessExit& exit) {
   static const Pattern helper(R"((?i)(?:^|[_:.])(?:die|must|bug|ensure|require|verify|expect)(?:$|[_:])|)"
                               R"(abort|assert|panic|fatal|crash|(?:^|[_:.])(?:check|fail(?:ed|ure)?)$)");

@@ -44,6 +44,9 @@ std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log);
 /// with SIGABRT.
 bool may_have_trace(const ProcessExit& exit);
 
+/// Whether an invalid memory access or a damaged heap has caused `exit`. `log` is as for `crash_report_of`.
+bool is_memory_error(const ProcessExit& exit, Lines log);
+
 /// Returns the location of a crash according to its stack, or "" if the stack has no frame in the user's
 /// code. Many assertions may abort in the same helper function, so for such a helper the result also has the
 /// caller and the message.

@@ -55,6 +55,10 @@ std::string how_written(const Parameter& parameter) {
       return "names: \"db\" or [\"db\", \"n1\"]";
     case ParameterType::count:
       return whole_number(parameter.limits());
+    case ParameterType::count_range:
+      return whole_number(parameter.limits()) + ", or range: \"1..100\"";
+    case ParameterType::glob:
+      return "end of a path, with wildcards: \"*.wal\"";
     case ParameterType::number:
       return "number from 1: 2.5";
     case ParameterType::rate:

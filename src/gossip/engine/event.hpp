@@ -29,7 +29,7 @@ struct Event {
   /// Microseconds from `sent_at` to `at`: the travel time of a message, or how overdue a timer is.
   std::uint32_t travel = 0;
   /// How often the node that set the timer, or that sent the request, had gone down by then. If the count has
-  /// changed since, the timer or the response is ignored.
+  /// changed since, the timer or the response is ignored. See also `error_status`.
   std::uint16_t downs = 0;
   Kind kind = Kind::faults;
 
@@ -45,6 +45,10 @@ struct Event {
 
   /// Whether the commit counter counts this event as a message in flight.
   bool is_in_flight() const { return kind == Kind::message && !is_uncounted && (!cut || is_response); }
+
+  /// The HTTP status with which a fault answers this request, or 0. Such a request gets no response from its
+  /// receiver, so the status is stored in `downs`, which keeps the event small.
+  std::uint16_t error_status() const { return cut || loses_response ? downs : std::uint16_t{0}; }
 
   Tick sent_at() const { return at - travel; }
 };

@@ -92,8 +92,9 @@ void Engine::record_sent(const MessageBatch& batch) {
 /// Schedules the arrival of each message that is neither dropped nor held back. Held messages are scheduled
 /// when they are released.
 ///
-/// With sockets, a request that the fault `reset` has dropped is scheduled, too, so that the world can send
-/// it and cut its connection. That does not apply to a response, which has no connection of its own.
+/// With sockets, a request that `reset` or `http-error` has dropped is scheduled, too, so that the world can
+/// send it, and cut its connection or answer it with the error. That does not apply to a response, which has
+/// no connection of its own.
 ///
 /// The sender will get no response if the message is a copy that a fault has made, or if a fault drops the
 /// response.
@@ -119,7 +120,9 @@ void Engine::enqueue(MessageBatch& batch, const Event* request) {
                .content = batch.content(),
                .number = request != nullptr ? request->number : batch.drawn()[i],
                .travel = static_cast<std::uint32_t>(due - now_),
-               .downs = static_cast<std::uint16_t>(downs),
+               .downs = request == nullptr && (marks & (kCut | kUnanswered)) != 0
+                            ? batch.error_status(i)
+                            : static_cast<std::uint16_t>(downs),
                .kind = Event::Kind::message,
                .is_corrupted = (marks & kCorrupted) != 0,
                .cut = cut,
@@ -217,6 +220,7 @@ void Engine::answer(const Event& message) {
   } else if (message.from != kInitiator) {
     start_batch(cause, what, 1);
     batch_.to()[0] = message.from;
+    batch_.set_traffic({.is_response = true});
     apply_network(&message);
     reply_.is_delivered = batch_.dropped_by()[0] == kNoFault;
   }

@@ -54,7 +54,7 @@ void Network::apply_faults(MessageBatch& batch) { leave(batch, faults_.apply(bat
 
 void Network::apply_faults_separately(MessageBatch& batch) {
   faults_.apply(batch);
-  if (batch.dropped_by()[0] != kNoFault) count_by_phase(batch);
+  if (batch.dropped_by()[0] != kNoFault && !batch.traffic().is_local) count_by_phase(batch);
 }
 
 MessageBatch* Network::next_copies() {
@@ -66,6 +66,7 @@ MessageBatch* Network::next_copies() {
 /// Counts the messages that faults have delayed, and then adds the latency. The order matters: until the
 /// latency is added, every delay above 0 comes from a fault.
 void Network::leave(MessageBatch& batch, bool delayed) {
+  if (batch.traffic().is_local) return;
   if (delayed) batch.count_delayed(count_late(batch.size(), batch.dropped_by().data(), batch.delay().data()));
   for (std::size_t i = 0; delayed && batch.has_marks() && i < batch.size(); ++i)
     if (batch.dropped_by()[i] == kNoFault && batch.delay()[i] == 0 && (batch.marks(i) & kHeldBack) != 0)

@@ -10,7 +10,7 @@
 namespace hearsay::harness {
 namespace {
 
-constexpr std::size_t kSeriesOfLink = 5;
+constexpr std::size_t kSeriesOfLink = 6;
 
 Streams::Options stream_options(const scenario::Scenario& scenario, bool keeps_bodies) {
   const scenario::Server& server = *scenario.programs.server;
@@ -37,6 +37,14 @@ std::uint64_t hash_of_packet(const host::net::Packet& packet) {
   return XXH3_64bits(head.data(), sizeof head);
 }
 
+/// Returns the size of the packet on Ethernet, with the headers of IPv4, and of UDP or of TCP with
+/// timestamps.
+std::uint32_t size_on_wire(const host::net::Packet& packet) {
+  constexpr std::size_t kMtu = 1'500;
+  const std::size_t headers = packet.protocol == host::net::Protocol::udp ? 28 : 52;
+  return static_cast<std::uint32_t>(std::min(headers + packet.bytes.size(), kMtu));
+}
+
 }  // namespace
 
 PacketNetwork::PacketNetwork(const scenario::Scenario& scenario, std::vector<host::net::Stack*> machines,
@@ -48,7 +56,7 @@ PacketNetwork::PacketNetwork(const scenario::Scenario& scenario, std::vector<hos
       commit_counter_(commit_counter),
       events_(events),
       hooks_(std::move(hooks)),
-      streams_(stream_options(scenario, hooks_.payload != nullptr)),
+      connections_(stream_options(scenario, hooks_.payload != nullptr)),
       run_log_(hooks_.inspector),
       slow_(scenario.cluster.nodes),
       inbox_(slow_),
@@ -93,73 +101,62 @@ std::uint64_t PacketNetwork::spared_packets() const {
 
 void PacketNetwork::collect(Tick now) {
   for (host::net::Stack* machine : machines_)
-    for (Packet& packet : machine->take_packets()) send(std::move(packet), now);
+    for (Packet& packet : machine->take_packets()) send(std::move(packet), *machine, now);
 }
 
 /// Returns the nodes between which a packet travels. If one process hosts all nodes (`one_process`), a packet
 /// in either direction belongs to the node that owns one of its ports. If no node does, the packet is not
 /// between nodes, and the result is empty.
-std::optional<PacketNetwork::Link> PacketNetwork::link_of(const Packet& packet) const {
+std::optional<PacketNetwork::Link> PacketNetwork::link_of(const Packet& packet,
+                                                          const host::net::Stack& sender) const {
   const scenario::Server& server = *scenario_.programs.server;
-  if (!server.one_process) {
-    const std::optional<std::size_t> from = machines_[0]->address_book().machine_at(packet.from);
-    const std::optional<std::size_t> to = machines_[0]->address_book().machine_at(packet.to);
-    HEARSAY_CHECK(from && to, "a packet is not between machines");
-    return Link{static_cast<NodeId>(*from), static_cast<NodeId>(*to)};
+  const bool is_local = packet.writer != host::net::WriterRole::none && sender.is_own(packet.to);
+  const auto machine = static_cast<NodeId>(sender.machine());
+  if (server.one_process) {
+    for (const std::uint16_t port : {packet.to.port, packet.from.port})
+      if (const auto node = static_cast<NodeId>(port - server.port); node < scenario_.cluster.nodes)
+        return is_local ? Link{node, node, true} : Link{kInitiator, node};
+    if (!is_local) return {};
   }
-  for (const std::uint16_t port : {packet.to.port, packet.from.port})
-    if (const auto node = static_cast<NodeId>(port - server.port); node < scenario_.cluster.nodes)
-      return Link{kInitiator, node};
-  return {};
+  if (is_local) return Link{machine, machine, true};
+  const std::optional<std::size_t> from = sender.address_book().machine_at(packet.from);
+  const std::optional<std::size_t> to = sender.address_book().machine_at(packet.to);
+  HEARSAY_CHECK(from && to, "a packet is not between machines");
+  return Link{static_cast<NodeId>(*from), static_cast<NodeId>(*to)};
 }
 
-void PacketNetwork::send(Packet packet, Tick now) {
-  digest_.add(hash_of_packet(packet), static_cast<std::uint64_t>(now));
-  const std::optional<Link> between = link_of(packet);
-  const Link link = between.value_or(Link{kInitiator, 0});
-  ++sent_by_[link.from == kInitiator ? link.to : link.from];
-  senders_[link.to].insert(link.from);
-  const bool is_evaluated = between && now >= began_;
-  Traffic traffic = {Traffic::Unit::datagram, packet.from.port, packet.to.port};
-  metrics::Connection connection;
-  if (run_log_.is_on()) run_log_.capture(packet, hooks_.date + now);
-  if (packet.protocol == host::net::Protocol::tcp) {
-    const std::string whole = run_log_.is_on() ? packet.bytes : "";
-    const Streams::Reading reading = streams_.read(
-        packet,
-        [&] { return is_evaluated ? apply_faults_to_request(packet, link, now) : Streams::Verdict::forward; },
-        now);
-    if (run_log_.is_on() && (reading.is_cut || packet.vanished > 0))
-      run_log_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
-                         {link.from, link.to, run_time(now)});
-    if (reading.is_cut) return cut(packet, link, now);
-    connection = reading.connection;
-    if (reading.is_of_opener) traffic.opener = *reading.is_of_opener ? link.from : link.to;
-    traffic.unit = reading.is_http ? Traffic::Unit::http_packet : Traffic::Unit::packet;
-  }
-  if (!is_evaluated) return send_without_faults(std::move(packet), link, now, connection);
-  const FaultId lost_by = traffic.unit == Traffic::Unit::datagram
-                              ? apply_faults_to_fragments(packet.bytes.size(), traffic, link, now)
-                              : kNoFault;
+/// Local connections are kept by machine, since all machines use the same addresses for them.
+PacketNetwork::Connections& PacketNetwork::connections_of(const Link& link) {
+  if (!link.is_local) return connections_;
+  return local_connections_.try_emplace(link.to, stream_options(scenario_, false)).first->second;
+}
 
-  const ContentId what = carried_.keep({std::move(packet), link});
-  prepare_batch(what, link, traffic.unit == Traffic::Unit::datagram ? Series::datagrams : Series::packets,
-                now);
-  batch_.set_traffic(traffic);
-  batch_.dropped_by()[0] = lost_by;
-  batch_.set_bytes(carried_[what].packet.bytes.size());
-  const auto sent = [&](const MessageBatch& batch) {
-    note_sent(batch, connection);
-    if (run_log_.is_on()) {
-      const std::uint64_t number = run_log_.add(carried_[what].packet, {link.from, link.to, run_time(now)},
-                                                batch.copy() != 0, batch.dropped_by()[0], connection);
-      if (batch.dropped_by()[0] == kNoFault) numbers_.emplace(std::pair(what, batch.copy()), number);
-    }
-    leave(batch, now);
-  };
-  network_.send(batch_, sent, [&](const MessageBatch& held) { leave_late(held, now); });
-  if ((batch_.marks(0) & kCut) != 0) cut(Packet(carried_[what].packet), link, now);
-  carried_.drop(what);
+void PacketNetwork::send(Packet packet, const host::net::Stack& sender, Tick now) {
+  digest_.add(hash_of_packet(packet), static_cast<std::uint64_t>(now));
+  const std::optional<Link> between = link_of(packet, sender);
+  const Link link = between.value_or(Link{kInitiator, 0});
+  if (!link.is_local) {
+    ++sent_by_[link.from == kInitiator ? link.to : link.from];
+    senders_[link.to].insert(link.from);
+  }
+  if (is_logged(link)) run_log_.capture(packet, hooks_.date + now);
+
+  Traffic traffic = {.unit = Traffic::Unit::datagram,
+                     .from_port = packet.from.port,
+                     .to_port = packet.to.port,
+                     .is_local = link.is_local,
+                     .packet_size = size_on_wire(packet)};
+  if (packet.writer == host::net::WriterRole::sender) traffic.client_link = {kInitiator, link.to};
+  if (packet.writer == host::net::WriterRole::receiver) traffic.client_link = {link.from, kInitiator};
+
+  const bool is_evaluated = between && now >= began_;
+  Outgoing outgoing = {std::move(packet), link, traffic};
+  if (outgoing.packet.protocol == host::net::Protocol::tcp && !read_stream(outgoing, is_evaluated, now))
+    return cut(outgoing.packet, link, now);
+  if (is_evaluated)
+    send_through_faults(std::move(outgoing), now);
+  else
+    send_without_faults(std::move(outgoing.packet), link, now, outgoing.connection);
 }
 
 /// Prepares `batch_` for one packet. The random draws for the packet's latency and for the decisions of
@@ -167,67 +164,19 @@ void PacketNetwork::send(Packet packet, Tick now) {
 void PacketNetwork::prepare_batch(ContentId what, const Link& link, Series series, Tick now) {
   const std::size_t nodes = scenario_.cluster.nodes;
   const std::size_t from = link.from == kInitiator ? nodes : link.from;
-  const auto number = static_cast<std::size_t>(series);
+  const auto number = static_cast<std::size_t>(link.is_local ? Series::local : series);
   const Round round = ++sent_[(from * nodes + link.to) * kSeriesOfLink + number];
   batch_.start(what, 0, round, 1, link.from, 0, std::max<Tick>(now - began_, 0));
   batch_.set_cause(static_cast<std::uint32_t>(hash_of(link.to, number).low) | 1);
   batch_.to()[0] = link.to;
 }
 
-/// Applies random loss to the IP fragments of a large datagram. As in Linux, losing any fragment loses the
-/// datagram. Returns the fault that dropped a fragment, or kNoFault. If all fragments but the last pass, this
-/// function does not decide on the last one: the caller then applies the faults to the whole datagram, which
-/// stands for that fragment.
-FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link,
-                                                 Tick now) {
-  constexpr std::size_t kHeaderOfUdp = 8;
-  constexpr std::size_t kPayloadOfIp = 1'480;
-  const std::size_t further = (bytes + kHeaderOfUdp - 1) / kPayloadOfIp;
-  const auto is_random_loss = [](const scenario::Fault& each) {
-    return each.effect == scenario::Effect::drops && faults::TrafficFilter(each).takes_fragments();
-  };
-  if (further == 0 || std::ranges::none_of(scenario_.faults, is_random_loss)) return kNoFault;
-  traffic.unit = Traffic::Unit::fragment;
-  FaultId lost_by = kNoFault;
-  for (std::size_t i = 0; i < further + (lost_by == kNoFault ? 0 : 1); ++i) {
-    prepare_batch(0, link, Series::fragments, now);
-    batch_.set_traffic(traffic);
-    network_.faults().apply(batch_);
-    if (const FaultId dropped_by = batch_.dropped_by()[0]; lost_by == kNoFault)
-      lost_by = dropped_by;
-    else if (dropped_by != kNoFault)
-      ++fragments_.dropped;
-  }
-  fragments_.sent = fragments_.sent.value() + further;
-  return lost_by;
-}
-
-/// Decides the fate of one HTTP request. A request that is forwarded is not counted as a message, since its
-/// packets are.
-Streams::Verdict PacketNetwork::apply_faults_to_request(const Packet& packet, const Link& link, Tick now) {
-  ++requests_;
-  prepare_batch(0, link, Series::requests, now);
-  batch_.set_traffic({Traffic::Unit::request, packet.from.port, packet.to.port, link.from});
-  batch_.set_bytes(0);
-  network_.apply_faults_separately(batch_);
-  if (batch_.dropped_by()[0] != kNoFault) {
-    note_sent(batch_);
-    if (run_log_.is_on()) run_log_.takes(packet, batch_.dropped_by()[0]);
-    return (batch_.marks(0) & kCut) != 0 ? Streams::Verdict::is_cut : Streams::Verdict::vanishes;
-  }
-  if ((batch_.marks(0) & kUnanswered) == 0) return Streams::Verdict::forward;
-  const Link back = link.back();
-  if (run_log_.is_on()) run_log_.takes(packet, static_cast<FaultId>(network_.faults().last_to_hit() + 1));
-  if (hooks_.lost) hooks_.lost(back.from, back.to, network_.faults().last_to_hit());
-  return Streams::Verdict::is_unanswered;
-}
-
 void PacketNetwork::send_without_faults(Packet packet, const Link& link, Tick now,
                                         const metrics::Connection& connection) {
   const ContentId what = carried_.keep({std::move(packet), link});
   prepare_batch(what, link, Series::exempt, now);
-  network_.add_latency(batch_);
-  const std::uint64_t number = run_log_.is_on()
+  if (!link.is_local) network_.add_latency(batch_);
+  const std::uint64_t number = is_logged(link)
                                    ? run_log_.add(carried_[what].packet, {link.from, link.to, run_time(now)},
                                                   false, kNoFault, connection)
                                    : 0;
@@ -235,16 +184,8 @@ void PacketNetwork::send_without_faults(Packet packet, const Link& link, Tick no
           now + batch_.delay()[0]);
 }
 
-/// Resets the packet's connection: the packet is discarded, and both ends get a RST.
-void PacketNetwork::cut(const Packet& packet, const Link& link, Tick now) {
-  Packet onward = host::net::reset_in_place_of(packet);
-  metrics::Connection connection = streams_.read(onward, {}, now).connection;
-  if (connection.is_event()) connection.what = metrics::Connection::Type::loses;
-  send_without_faults(std::move(onward), link, now, connection);
-  send_without_faults(host::net::reset_in_response_to(packet), link.back(), now);
-}
-
 void PacketNetwork::note_sent(const MessageBatch& batch, const metrics::Connection& connection) {
+  if (batch.traffic().is_local) return;
   commit_counter_.record_sent(batch, {});
   const FaultId dropped_by = batch.dropped_by()[0];
   if (hooks_.sent)
@@ -277,9 +218,10 @@ void PacketNetwork::leave(const MessageBatch& batch, Tick now) {
   if ((batch.marks(0) & kHeldBack) != 0) return;
   const auto number = numbers_.extract({batch.content(), batch.copy()});
   enqueue({.what = batch.content(),
-           .is_counted = true,
+           .is_counted = !carried_[batch.content()].link.is_local,
            .garbled_by = batch.corrupted_by(0),
-           .number = number ? number.mapped() : 0},
+           .number = number ? number.mapped() : 0,
+           .slicing = batch.edits().slicing},
           now + batch.delay()[0]);
 }
 
@@ -320,7 +262,7 @@ void PacketNetwork::deliver(Tick now) {
     if (const auto last = last_arrival_.find({packet.from, packet.to});
         last != last_arrival_.end() && last->second <= at)
       last_arrival_.erase(last);
-    if (slow_.handles_immediately(link.to))
+    if (link.is_local || slow_.handles_immediately(link.to))
       take_in(arrival, now);
     else
       inbox_.put(link.to, now - began_, arrival);
@@ -334,12 +276,14 @@ void PacketNetwork::take_in(const Arrival& arrival, Tick now) {
   if (arrival.garbled_by != kNoFault && !packet.bytes.empty())
     machine.receive(garbled(packet, now));
   else
-    machine.receive(packet);
+    machine.receive(packet, arrival.slicing);
+  connections_of(link).proxy.note_arrival(packet, machine);
   const bool fails = !is_up(link.to) || machine.address_book().is_old(packet.to);
   const bool is_for_node =
       link.from != kInitiator || packet.to.port == scenario_.programs.server->port + link.to;
-  if (hooks_.payload && packet.protocol == host::net::Protocol::tcp && !packet.bytes.empty())
-    for (const std::string& body : streams_.arrived(packet, machine.received_of(packet)))
+  if (hooks_.payload && !link.is_local && packet.protocol == host::net::Protocol::tcp &&
+      !packet.bytes.empty())
+    for (const std::string& body : connections_.streams.arrived(packet, machine.received_of(packet)))
       if (now >= began_ && !fails && is_for_node) hooks_.payload(link.to, body);
   if (arrival.number != 0) run_log_.arrived(arrival.number, run_time(now), fails, arrival.garbled_by);
   if (arrival.is_counted) {

@@ -3,6 +3,9 @@
 // Carries packets between the machines of servers, through the network faults. The commit counter counts one
 // message for each datagram, each TCP packet, and each HTTP request that a fault drops.
 //
+// If a fault names the initiator, the packets of the clients' writes pass through here, too. Most of them are
+// *local*: they stay on one machine. They have no latency, and no counter or report shows them.
+//
 // All times are cluster times (`Cluster::now`), which start before the run's time 0. At each instant, call
 // `advance`, let faults act, call `deliver`, run nodes and clients, and call `collect`.
 
@@ -23,6 +26,7 @@
 #include "gossip/engine/inbox.hpp"
 #include "gossip/engine/network.hpp"
 #include "harness/event_log.hpp"
+#include "harness/servers/middleboxes.hpp"
 #include "harness/servers/packet_run_log.hpp"
 #include "harness/servers/streams.hpp"
 #include "host/net/stack.hpp"
@@ -100,6 +104,10 @@ class PacketNetwork {
 
   /// The number of HTTP requests since time 0, including the dropped ones.
   std::uint64_t requests() const { return requests_; }
+  std::uint64_t lost_requests() const { return lost_requests_; }
+
+  /// Whether the nodes have sent each other data over TCP, also before time 0.
+  bool has_tcp_data() const { return has_tcp_data_; }
 
   /// `spared_packets` counts the packets that no fault could drop, because the faults drop whole HTTP
   /// requests instead. `fragments` counts the IP fragments that faults have seen and dropped, except one per
@@ -115,8 +123,9 @@ class PacketNetwork {
   struct Link {
     NodeId from;
     NodeId to;
+    bool is_local = false;
 
-    Link back() const { return from == kInitiator ? *this : Link{to, from}; }
+    Link back() const { return from == kInitiator ? *this : Link{to, from, is_local}; }
   };
   struct Carried {
     Packet packet;
@@ -127,15 +136,39 @@ class PacketNetwork {
     bool is_counted;
     FaultId garbled_by;
     std::uint64_t number = 0;  // The packet's number in the run log; 0 if it has none.
+    Slicing slicing = {};
   };
 
   /// Classes of traffic. Each class has separate sequence numbers on a link, so that its random draws do not
   /// depend on the traffic of the others.
-  enum class Series : std::uint8_t { exempt, datagrams, packets, requests, fragments };
+  enum class Series : std::uint8_t { exempt, datagrams, packets, requests, fragments, local };
 
-  std::optional<Link> link_of(const Packet& packet) const;
-  void send(Packet packet, Tick now);
-  Streams::Verdict apply_faults_to_request(const Packet& packet, const Link& link, Tick now);
+  /// What is remembered about the TCP connections between machines, or about the local ones of one machine.
+  struct Connections {
+    explicit Connections(const Streams::Options& options) : streams(options) {}
+
+    Streams streams;
+    Firewall firewall;
+    ErrorProxy proxy;
+  };
+
+  /// A packet on its way through the faults.
+  struct Outgoing {
+    Packet packet;
+    Link link;
+    Traffic traffic;
+    metrics::Connection connection = {};
+    Duration request_delay = 0;  // The delay of the HTTP requests whose headers end in the packet.
+  };
+
+  std::optional<Link> link_of(const Packet& packet, const host::net::Stack& sender) const;
+  Connections& connections_of(const Link& link);
+  void send(Packet packet, const host::net::Stack& sender, Tick now);
+  bool read_stream(Outgoing& outgoing, bool is_evaluated, Tick now);
+  void send_through_faults(Outgoing outgoing, Tick now);
+  void break_connection(Packet packet, const Link& link, Tick now);
+  Streams::Verdict apply_faults_to_request(Outgoing& outgoing, Tick now);
+  bool is_logged(const Link& link) const { return run_log_.is_on() && !link.is_local; }
   void prepare_batch(ContentId what, const Link& link, Series series, Tick now);
   FaultId apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now);
   void send_without_faults(Packet packet, const Link& link, Tick now,
@@ -157,7 +190,8 @@ class PacketNetwork {
   EventLog& events_;
   Hooks hooks_;
   Tick began_ = kNever;
-  Streams streams_;
+  Connections connections_;
+  std::map<NodeId, Connections> local_connections_;
   PacketRunLog run_log_;
   // The `Arrival::number` of each packet that is not yet in `in_flight_`, by its id in `carried_` and its
   // copy number (a fault may duplicate it).
@@ -172,7 +206,9 @@ class PacketNetwork {
   std::vector<std::set<NodeId>> senders_;
   std::uint64_t bytes_in_flight_ = 0;
   std::uint64_t requests_ = 0;
+  std::uint64_t lost_requests_ = 0;
   std::uint64_t http_packets_ = 0;
+  bool has_tcp_data_ = false;
   metrics::Loss fragments_;
   MessageBatch batch_;
   Digest digest_;

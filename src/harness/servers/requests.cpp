@@ -72,7 +72,10 @@ std::uint64_t Requests::work() {
       // if the server has read its input, a timeout may just mean "no", and does not mark the node as
       // unresponsive.
       const bool was_read = request->is_input() && cluster_.program(request->node).standard().has_read_all();
-      if (!request->failure.empty() && !request->says_no && !was_read) timed_out_.insert(request->node);
+      // Nor does the timeout of a write that faults may have dropped.
+      if (!request->failure.empty() && !request->says_no && !was_read &&
+          !cluster_.is_exposed(request->details))
+        timed_out_.insert(request->node);
     }
     if (request->is_over) {
       complete(*request);
@@ -225,6 +228,7 @@ void Requests::connect(Request& request) {
   if (!to) return end(request, fmt::format("nothing listens on TCP port {}", port));
   request.socket = stack.open(host::net::Protocol::tcp, !to->is_v4(), true);
   if (!request.socket) return end(request, "its machine has too many sockets");
+  if (cluster_.is_exposed(request.details)) request.socket->expose_as_writer();
   const scenario::PlaceholderValues with = cluster_.placeholders_of(request.node, request.details);
   request.unsent = scenario::filled(spec.text, with);
   if (spec.form == scenario::RequestSpec::Form::send && server.login) {

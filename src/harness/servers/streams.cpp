@@ -89,6 +89,7 @@ struct Streams::Connection {
   Tick opened;
   std::uint32_t number;
   Speaks speaks = Speaks::unknown;
+  Tick last_packet = opened;
   Stream up = {};  // From the client to the server.
   Stream down = {};
   // Request bodies in flight, each with the sequence number at which its request ends.
@@ -132,9 +133,10 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
                     : !packet.rst           ? Type::nothing
                     : is_up || own.next > 0 ? Type::resets
                                             : Type::refuses;
-  Reading reading = {
-      .is_of_opener = is_up,
-      .connection = {what, is_up, connection.port, connection.number, now - connection.opened}};
+  Reading reading = {.is_of_opener = is_up,
+                     .connection = {what, is_up, connection.port, connection.number, now - connection.opened},
+                     .idle_time = packet.syn ? 0 : now - connection.last_packet};
+  connection.last_packet = now;
   if (!packet.is_resent && !packet.bytes.empty()) {
     if (is_up) reading.is_cut = !read_requests(connection, packet, decide_fate);
     // An HTTP server never sends data first.

@@ -43,7 +43,8 @@ class Streams {
     /// Whether the packet's sender opened the connection; unset if the connection is unknown.
     std::optional<bool> is_of_opener = {};
     metrics::Connection connection = {};
-    bool is_cut = false;  ///< Whether the packet must be replaced by a connection reset.
+    bool is_cut = false;     ///< Whether the packet must be replaced by a connection reset.
+    Duration idle_time = 0;  ///< The time since the previous packet of the connection. 0 in its handshake.
   };
 
   explicit Streams(const Options& options);

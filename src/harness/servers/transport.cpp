@@ -20,6 +20,7 @@
 #include "harness/servers/client.hpp"
 #include "harness/servers/names.hpp"
 #include "harness/servers/packet_network.hpp"
+#include "harness/servers/stray_clients.hpp"
 #include "harness/transport.hpp"
 #include "host/proc.hpp"
 #include "scenario/written.hpp"
@@ -64,11 +65,14 @@ class ServerTransport final : public Transport {
   }
 
   Tick next() const override {
-    const Tick next = packet_network_.next();
+    const Tick next = std::min(packet_network_.next(), stray_clients_.next());
     return next == kNever ? kNever : next - cluster_.began();
   }
   void advance() override { packet_network_.advance(cluster_.now()); }
-  void deliver() override { packet_network_.deliver(cluster_.now()); }
+  void deliver() override {
+    stray_clients_.connect_due();
+    packet_network_.deliver(cluster_.now());
+  }
   void collect() override { packet_network_.collect(cluster_.now()); }
   void woke(NodeId node) override { client_.woke(node); }
 
@@ -85,6 +89,10 @@ class ServerTransport final : public Transport {
 
   void set_slow(NodeId node, faults::Slowdown& by, bool is_slow) override {
     packet_network_.set_slow(node, by, is_slow, cluster_.now());
+  }
+
+  void set_stray_client(NodeId node, const StrayClient& client, bool begins) override {
+    begins ? stray_clients_.add(node, client) : stray_clients_.remove(node, client);
   }
 
   const std::vector<std::uint64_t>& sent_by() const override { return packet_network_.sent_by(); }
@@ -115,12 +123,24 @@ class ServerTransport final : public Transport {
     client_.conclude(run_result);
     run_result.phrases.insert_range(phrases_);
     add_traffic(run_result.traffic);
+    add_activities(run_result.traffic);
+    run_result.measure(metrics::kLostRequests)
+        .add(static_cast<std::int64_t>(packet_network_.lost_requests()));
     if (has_containers_) add_services(run_result.traffic.services);
     if (has_no_faults_) run_result.traffic.seeds = seeds_of(cluster_);
     if (checks::violations_in(run_result).empty()) return;
     for (const std::string& cause :
          {causes_.unsupported(), causes_.unshared_file(have_talked()), causes_.only_localhost()})
       if (!cause.empty()) run_result.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
+    if (const std::optional<NodeId> node = node_with_disk_errors();
+        node && run_result.count_of(checks::kCrashes) == 0)
+      run_result.add(
+          checks::kWarning,
+          {.text = fmt::format(
+               "node {} has not written a file again since it had an error there. If it needs a "
+               "restart after disk errors by design, set restart_after_disk_error = true in [nodes]",
+               *node),
+           .kind = {"needs-restart", "a node should work again once its disk does"}});
     if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty())
       run_result.add(checks::kWarning, {.text = cause, .kind = checks::kSeeksLocalhost});
   }
@@ -138,15 +158,17 @@ class ServerTransport final : public Transport {
 
   /// Adds the servers' measurements to `outcome`. For the statistics, a whole run counts as one sample:
   /// Hearsay cannot parse the packets, so versions may have travelled together, and are not independent. For
-  /// a fault on name resolution, the hits are DNS lookups instead of packets.
+  /// the faults that machines carry out, the hits are DNS lookups, calls on a disk or stray connections.
   void complete(metrics::Outcome& outcome) const override {
     outcome.unit = metrics::SamplingUnit::run;
     outcome.trace_digest = packet_network_.digest();
-    for (metrics::FaultHits& fault : outcome.faults)
-      if (const auto& hits = cluster_.name_server().hits(); hits.contains(fault.name)) {
-        fault.eligible = hits.at(fault.name).eligible;
-        fault.hit = hits.at(fault.name).hit;
-      }
+    for (const HitsByFault* hits :
+         {&cluster_.name_server().hits(), &cluster_.disk_hits(), &stray_clients_.hits()})
+      for (metrics::FaultHits& fault : outcome.faults)
+        if (const auto count = hits->find(fault.name); count != hits->end()) {
+          fault.eligible = count->second.eligible;
+          fault.hit = count->second.hit;
+        }
   }
 
  private:
@@ -154,6 +176,12 @@ class ServerTransport final : public Transport {
     for (NodeId node = 0; node < cluster_.nodes(); ++node)
       if (!packet_network_.is_addressed(node)) return false;
     return true;
+  }
+
+  std::optional<NodeId> node_with_disk_errors() const {
+    for (NodeId node = 0; node < cluster_.nodes(); ++node)
+      if (lifecycles_.runs(node) && cluster_.disk_faults(node).has_abandoned_file()) return node;
+    return {};
   }
 
   bool has_any_packet() const {
@@ -187,6 +215,19 @@ class ServerTransport final : public Transport {
     if (const auto& lookups = cluster_.name_server().lookups(); !lookups.empty())
       traffic.most_looked_up = static_cast<NodeId>(
           std::ranges::max_element(lookups, {}, [](const auto& each) { return each.second; })->first);
+  }
+
+  /// Call this after `add_traffic`.
+  void add_activities(metrics::ProgramResult::Traffic& traffic) const {
+    using enum metrics::Activity;
+    if (!traffic.tcp.empty()) traffic.activities.insert(listens_on_tcp);
+    if (packet_network_.has_tcp_data()) traffic.activities.insert(sends_over_tcp);
+    if (packet_network_.requests() > 0) traffic.activities.insert(sends_http_requests);
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) {
+      if (const host::Disk* const disk = cluster_.disk(node); disk != nullptr && disk->is_touched())
+        traffic.activities.insert(writes_files);
+      if (!cluster_.stack(node).open_connections().empty()) traffic.activities.insert(keeps_connections_open);
+    }
   }
 
   void add_services(std::vector<metrics::ProgramResult::Service>& services) const {
@@ -279,6 +320,7 @@ class ServerTransport final : public Transport {
   FailureCauses causes_;
   ServerClient client_;
   PacketNetwork packet_network_;
+  StrayClients stray_clients_{cluster_};
   std::set<std::string, std::less<>> phrases_;
   // When each node last sent a packet with data.
   std::vector<Tick> spoke_ = std::vector<Tick>(cluster_.nodes());
@@ -312,6 +354,7 @@ void configure_server_cluster(const scenario::Scenario& scenario, Cluster::Optio
   options.has_network = true;
   options.shares_machine = server.one_process;
   options.may_hang = true;
+  options.exposes_writes = std::ranges::any_of(scenario.faults, scenario::names_initiator);
   options.traps_files |= options.traps_all_writes;
   options.environment = {"no_proxy=*", "NO_PROXY=*", "PYTHONUNBUFFERED=1"};
   options.identity = identity_of_run(scenario);

@@ -122,8 +122,8 @@ void Versions::write(const Operation& operation) {
     return complete(operation.number, Operation::Result::failed, "its group has no \"delete\"");
   requests_.send_command(
       operation.deletes ? "delete" : "write", (operation.deletes ? server.erase : server.write).value(),
-      operation.node, {.version = operation.version + unused_, .key = operation.key}, Requests::kTimeout,
-      [this, operation](const std::string& failure) {
+      operation.node, {.version = operation.version + unused_, .key = operation.key, .is_write = true},
+      Requests::kTimeout, [this, operation](const std::string& failure) {
         const NodeId node = operation.node;
         complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
                  failure);

@@ -135,7 +135,8 @@ Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) 
     const scenario::Fault fault = faults::rule_of(step, scenario);
     using scenario::Effect;
     const bool holds = fault.effect == Effect::pauses || fault.effect == Effect::slows ||
-                       fault.effect == Effect::stalls || fault.effect == Effect::skews;
+                       fault.effect == Effect::stalls || fault.effect == Effect::skews ||
+                       fault.effect == Effect::hinders_disks;
     if (!holds || run.faults.at(index).off) continue;
     const faults::Window window(fault.window);
     faults::NodeSelection chosen(*fault.traits().nodes, faults::context_of(fault, run.seed, run.nodes),

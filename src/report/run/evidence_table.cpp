@@ -64,9 +64,16 @@ std::string remark(const FaultHits& fault, std::uint32_t runs) {
 }
 
 /// Returns a sentence such as "It hit 4591 of 15168 messages (30.27%)." or "It hit once, at 1s."
-std::string hits_in_words(const FaultHits& fault, std::uint32_t runs) {
+std::string hits_in_words(const FaultHits& fault, const Result& result) {
+  const std::uint32_t runs = result.outcome.runs;
   if (fault.off) return "It is switched off.";
   if (!fault.opened) return "It never started.";
+  // These faults act on nodes, but their hits are single operations.
+  const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
+  for (const auto& [effect, unit] : {std::pair(scenario::Effect::hinders_disks, "call"),
+                                     {scenario::Effect::connects, "connection attempt"}})
+    if (rule != result.scenario.faults.end() && rule->effect == effect && fault.eligible > 0)
+      return fmt::format("It hit {} of {}.", fault.hit, format_count(fault.eligible, unit));
   const std::string how_often = fault.hit == 1 ? "once" : format_count(fault.hit, "time");
   if (fault.hit < fault.instants)
     return fmt::format("It hit {} in {}.", how_often, format_count(fault.instants, "attempt"));
@@ -176,7 +183,7 @@ Table faults_with_hits(const Result& result, std::size_t max) {
   for (const FaultHits& fault : all.first(std::min(max, all.size()))) {
     const std::string description = printable(description_of(fault, result));
     table.add({printable(fault.name), description.empty() ? fault.kind : description});
-    table.add({"", hits_in_words(fault, result.outcome.runs) + early_end(fault, result)});
+    table.add({"", hits_in_words(fault, result) + early_end(fault, result)});
     if (fault.units.datagrams > 0 && is_on_fragments(fault, result.scenario) && result.outcome.programs &&
         result.outcome.programs->stats_of(metrics::kFragments).value_or(metrics::MetricStats()).sum > 0)
       table.add({"", "Each fragment of a large datagram counts, and the datagram is lost with any of them."});

@@ -177,7 +177,8 @@ void TraceWriter::append_fate(const Event& event) {
 
 void TraceWriter::append_marks(MessageMarks marks) {
   static constexpr std::pair<MessageMarks, std::string_view> kNames[] = {
-      {kCorrupted, "garbled"}, {kUnanswered, "unanswered"}, {kCut, "cut"}, {kHeldBack, "held"}};
+      {kCorrupted, "garbled"}, {kUnanswered, "unanswered"},  {kCut, "cut"},
+      {kHeldBack, "held"},     {kErrorStatus, "http_error"}, {kForgotten, "forgotten"}};
   for (const auto& [mark, name] : kNames)
     if ((marks & mark) != 0) add(text_, FMT_COMPILE(R"(,"{}":true)"), name);
 }

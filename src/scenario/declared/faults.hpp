@@ -24,14 +24,18 @@ struct FaultKeys : KeysOfTable {
       +[](const KeyContext& context) { return choice(names_of(context.known->faults, &FaultKind::name)); },
       {"what the fault does; `hearsay list faults` explains each kind", ""});
   TypedKey<Selector> from = add("from", selector_in<SelectorContext::senders>,
-                                {"a fault on messages hits only those of these senders", "*"});
+                                {"a fault on messages hits only those of these senders. For servers, "
+                                 "\"initiator\" means the clients' writes, which no other fault hits",
+                                 "*"});
   TypedKey<Selector> to = add("to", selector_in<SelectorContext::receivers>,
-                              {"a fault on messages hits only those to these receivers", "*"});
+                              {"a fault on messages hits only those to these receivers. For servers, "
+                               "\"initiator\" means the responses to the clients' writes",
+                               "*"});
   TypedKey<std::string> protocol =
       add("protocol", choice({"udp", "tcp", "ip", "http", "any"}),
           {"for servers and memberlist: what a fault on messages hits. udp: datagrams; tcp: packets of TCP; "
            "ip: all "
-           "packets; http: only HTTP/1, of which drop and burst take whole requests; any: as http on "
+           "packets; http: only HTTP/1, of which drop, burst and delay take whole requests; any: as http on "
            "connections of HTTP/1, and as ip elsewhere",
            "ip; any for reset; http for a drop of responses"});
   TypedKey<std::int64_t> port =

@@ -372,6 +372,11 @@ struct NodesKeys : KeysWithRoles {
           {"true: the nodes may log nothing. Otherwise \"forbid\" is not checked in a run in which Hearsay "
            "sees no log, since that may go to a file or wait in a buffer",
            "false"});
+  TypedKey<bool> restart_after_disk_error =
+      add("restart_after_disk_error", KeyRole::semantics, yes_or_no(),
+          {"true: by design, a server works again after a disk error only once it is restarted. Hearsay "
+           "then kills and restarts it when the fault \"disk\" ends",
+           "false"});
   TypedKey<bool> owned =
       add("owned", KeyRole::semantics, yes_or_no(),
           {"a write belongs to the node that acknowledged it: eventually, all nodes must "

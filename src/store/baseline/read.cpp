@@ -103,6 +103,18 @@ void note_earlier_schema(const Json& object, int schema, BaselineEntry& entry) {
   entry.as_read = block.dump();
 }
 
+/// Releases up to 0.14 delayed each packet of an HTTP connection, and recorded no key `per` for such a fault.
+/// Adds that key, so that a comparison shows whether the scenario still means the same.
+void add_unit_of_http_delays(std::map<std::string, std::string>& keys) {
+  for (const auto& [key, value] : std::map(keys)) {
+    if (!key.starts_with("fault.") || !key.ends_with(".kind") || value != "delay") continue;
+    const std::string fault = key.substr(0, key.rfind('.') + 1);
+    if (const auto protocol = keys.find(fault + "protocol");
+        protocol != keys.end() && (protocol->second == "http" || protocol->second == "any"))
+      keys.try_emplace(fault + "per", "packet");
+  }
+}
+
 /// Reads the results in one scenario's `object`. Each "row" here is a string with one number per run. `left`
 /// is how many more numbers may be decoded from the file (see `kMaxNumbers`), and is decreased.
 void read_rows(const Json& object, std::uint64_t runs, std::uint64_t& left, regression::Samples& samples) {
@@ -176,6 +188,7 @@ BaselineEntry read_entry(const Json& object, int schema, std::uint64_t& numbers_
                       .world = field_in<std::string>(object, "world"),
                       .commit = one_of(object, "commit", "all", "alive"),
                       .keys = field_in<std::map<std::string, std::string>>(object, "keys")};
+  add_unit_of_http_delays(entry.keys);
   if (object.contains("time")) entry.time = one_of(object, "time", "virtual", "real");
   entry.samples = {
       .seed = number("seed"),
