@@ -84,6 +84,11 @@ TEST(ReleasedBaseline, OfThePresentSchemaIsWrittenAsItWas) {
   EXPECT_EQ(to_text(all), text);
 }
 
+TEST(ReleasedBaseline, DelayedEachPacketOfAnHttpRequest) {
+  EXPECT_EQ(read_text(released_text("http-delay-13.json"), "it.json").at("lag").keys.at("fault.slow.per"),
+            "packet");
+}
+
 TEST(ReleasedBaseline, HasSignaturesOnlyFromSchema6On) {
   Baseline all = read_text(released_text("baseline-5.json"), "old.json");
   const std::string old = all.begin()->first;

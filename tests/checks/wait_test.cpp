@@ -18,11 +18,15 @@ using scenario::RunLimits;
 constexpr Duration kQuietOfWait = 90 * kSecond;
 
 /// Looks as a run does, until the wait is over. `missing` says how many versions nodes lack after some time.
-/// A second takes 100 steps of work.
 std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
                                                    const std::function<std::uint64_t(Duration)>& missing,
-                                                   FindingStatus standing = FindingStatus::fails) {
-  RecoveryWait wait(limits, kQuietOfWait, 10 * kSecond);
+                                                   FindingStatus standing = FindingStatus::fails,
+                                                   const std::vector<scenario::Fault>& faults = {},
+                                                   std::uint64_t work_per_second = 100) {
+  scenario::Scenario scenario;
+  scenario.plan.limits = limits;
+  scenario.faults = faults;
+  RecoveryWait wait(scenario, kQuietOfWait, 10 * kSecond);
   Duration time = 0;
   while (time < wait.recovery_period() && !wait.repeats() &&
          !wait.is_correct_for(RecoveryWait::kShortStabilityWindow)) {
@@ -30,7 +34,7 @@ std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
     OpenProblems open;
     if (const std::uint64_t left = missing(time); left > 0)
       open.failures.push_back({{.kind = {"lacks"}, .missing = left}, metric_named(kMissing), standing});
-    wait.take_sample(time, open, false, static_cast<std::uint64_t>(100 * time / kSecond));
+    wait.take_sample(time, open, false, work_per_second * static_cast<std::uint64_t>(time / kSecond));
   }
   metrics::RecoveryWaits waits;
   wait.report(waits);
@@ -46,6 +50,15 @@ TEST(Wait, GivesANewFailureFiveMinutes) {
   EXPECT_EQ(time, 5 * kMinute);
   EXPECT_EQ(waits.outlasted.value().recovery_period, 5 * kMinute);
   EXPECT_FALSE(waits.outlasted->is_progressing);
+}
+
+TEST(Wait, EndsBeforeLinuxAbandonsAForgottenConnection) {
+  scenario::Fault firewall;
+  firewall.traits_of = [](const scenario::Fault&) {
+    return scenario::FaultTraits{.forgets_connections = true};
+  };
+  EXPECT_EQ(waited(patient(), for_ever, FindingStatus::fails, {}, 1).first, kHour);
+  EXPECT_EQ(waited(patient(), for_ever, FindingStatus::fails, {firewall}, 1).first, 10 * kMinute);
 }
 
 TEST(Wait, GivesAProgramThatWasSlowThreeTimesAsLongAsItNeeded) {

@@ -87,7 +87,7 @@ TEST_F(ApiTest, AnAddedRuleIsInForceAndOpensNow) {
 /// The answer lists every kind of fault, with its parameters.
 TEST_F(ApiTest, TellsWhichFaultsThereAre) {
   const Json kinds = Json::parse(ask("GET", "/kinds").body);
-  ASSERT_EQ(kinds.size(), faults::kinds().size() - 9) << "all but those that need programs";
+  ASSERT_EQ(kinds.size(), faults::kinds().size() - 13) << "all but those that need programs";
   const auto drop = std::ranges::find(kinds, "drop", [](const Json& kind) { return kind["name"]; });
   std::vector<std::string> names;
   for (const Json& parameter : (*drop)["parameters"]) names.push_back(parameter["name"]);

@@ -62,7 +62,7 @@ TEST_F(BadFault, WithVeryManyKeysIsNotLookedThrough) {
 TEST_F(BadFault, KindsAreTakenWithWhatTheyNeed) {
   for (const auto& [kind, lines] : testing::needed_lines()) {
     const std::set<std::string_view> of_programs = {"hold", "upgrade", "action", "join", "power-off",
-                                                    "stop", "settle",  "dns",    "stall"};
+                                                    "stop", "settle",  "dns",    "stall", "disk", "idle-timeout", "slice", "stray-connection"};
     EXPECT_EQ(post(posted(kind, lines)).status, of_programs.contains(kind) ? 400 : 201) << kind;
     api_.answer({.method = "DELETE",
                  .path = "/faults/it",

@@ -87,6 +87,11 @@ TEST(BadInput, OfWhatExcludesEachOtherOneIsWritten) {
   EXPECT_THAT(errors("reorder", {{"probability", "0.1"}}), HasSubstr("needs either \"behind\" or \"delay\""));
   EXPECT_THAT(errors("throttle", {{"rate", "1"}, {"bytes", "1"}}),
               HasSubstr("cannot be combined with \"rate\""));
+  EXPECT_THAT(errors("disk", {{"error", "'io'"}, {"path", "'{dir}/log'"}}), HasSubstr("has no placeholders"));
+  EXPECT_THAT(errors("disk", {}), HasSubstr("needs \"error\", \"delay\" or both"));
+  EXPECT_THAT(errors("drop", {{"larger_than", "500"}, {"what", "'both'"}}),
+              HasSubstr("cannot be combined with \"larger_than\""));
+  EXPECT_THAT(errors("delay", {{"delay", "'1s'"}, {"per", "'request'"}}), HasSubstr("needs protocol = \"http\""));
   EXPECT_THAT(errors("throttle", {}), HasSubstr("needs either \"rate\" or \"bytes\""));
 }
 

@@ -36,6 +36,18 @@ TEST(Delay, AConstantOneHoldsEachMessageBackAsLong) {
   EXPECT_EQ(layer.hits(0)[0].hit, 63U);
 }
 
+TEST(Delay, WithAProbabilitySparesTheOtherMessages) {
+  FaultLayer layer = layer_of(delay("100ms", "probability = '25%'"));
+  std::uint64_t delayed = 0;
+  for (Version version = 1; version <= 20; ++version)
+    for (const Message& message : judged(layer, traffic(0, {.fanout = 10, .version = version}))) {
+      EXPECT_TRUE(message.delay == 0 || message.delay == 100'000U);
+      delayed += message.delay > 0 ? 1 : 0;
+    }
+  EXPECT_EQ(layer.hits(0)[0].hit, delayed);
+  EXPECT_NEAR(static_cast<double>(delayed), 4'200 / 4.0, 120) << "four standard deviations";
+}
+
 // 420,000 delays. If one of the 10 values came 5 % too often, this would fail almost surely.
 TEST(DelayStatistics, ARangeIsUniformEndsIncluded) {
   EXPECT_GT(testing::uniform_p_value(histogram("10us..19us", 10, 10, 1)), testing::kFalseAlarm);

@@ -32,6 +32,8 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
       return DurationModel{.low = length, .high = length};
     case ParameterType::count:
       return std::uint64_t{1};
+    case ParameterType::count_range:
+      return Range{1, 1};
     case ParameterType::number:
     case ParameterType::rate:
       return 1.0;
@@ -43,6 +45,7 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
       return std::vector<scenario::PartitionSides>{{{.kind = scenario::Selector::Kind::initiator}, {}}};
     case ParameterType::name:
     case ParameterType::pattern:
+    case ParameterType::glob:
     case ParameterType::command:
       return std::string("./next");
     case ParameterType::domains:
@@ -57,7 +60,7 @@ scenario::Fault rule_of(const Kind& kind, int strength) {
   scenario::Fault rule = bare("it", kind.known.declaration.name);
   rule.effect = kind.known.effect;
   for (const Parameter& parameter : kind.known.declaration.parameters)
-    if ((parameter.fallback != "never" && parameter.fallback != "none") || parameter.name == "factor")
+    if ((parameter.fallback != "never" && parameter.fallback != "none") || parameter.name == "factor" || parameter.name == "error")
       rule.parameters.emplace(parameter.name, value_of(parameter, strength));
   return rule;
 }
@@ -102,6 +105,8 @@ const std::map<std::string, std::function<bool(const Nodes&)>, std::less<>> kNod
      }},
     {"stall", [](const Nodes& nodes) { return nodes.stalled.size() == kNodes; }},
     {"dns", [](const Nodes& nodes) { return nodes.misled.size() == kNodes; }},
+    {"disk", [](const Nodes& nodes) { return nodes.with_faulty_disk.size() == kNodes; }},
+    {"stray-connection", [](const Nodes& nodes) { return nodes.with_stray_client.size() == kNodes; }},
     {"upgrade", [](const Nodes& nodes) { return nodes.down.size() == 1; }},
 };
 
@@ -149,6 +154,8 @@ TEST(Kinds, OnNodesHealAltogether) {
     EXPECT_THAT(nodes.factors, IsEmpty());
     EXPECT_THAT(nodes.misled, IsEmpty());
     EXPECT_THAT(nodes.stalled, IsEmpty());
+    EXPECT_THAT(nodes.with_faulty_disk, IsEmpty());
+    EXPECT_THAT(nodes.with_stray_client, IsEmpty());
   }
 }
 
@@ -161,6 +168,16 @@ std::string problems_of(const std::string& toml) {
 
 std::string slow(const std::string& name, const std::string& how_long) {
   return "[[fault]]\nname = \"" + name + "\"\nkind = \"delay\"\ndelay = \"" + how_long + "\"\n";
+}
+
+TEST(Problems, FaultsOfServersAreRefusedForBuiltInNodes) {
+  const auto of = [](const std::string& keys) { return problems_of("fault = [{ " + keys + " }]"); };
+  for (const char* keys : {"kind = 'disk', error = 'io'", "kind = 'slice', bytes = 1", "kind = 'stray-connection'",
+                           "kind = 'idle-timeout', after = '1s'", "kind = 'reset', after_bytes = 9",
+                           "kind = 'drop', larger_than = 500"})
+    EXPECT_THAT(of(keys), HasSubstr("needs servers")) << keys;
+  EXPECT_THAT(of("kind = 'drop', probability = 1, to = 'initiator'"),
+              HasSubstr("the initiator receives no messages, except from servers"));
 }
 
 TEST(Problems, DelaysMayAddUpToAnHour) {

@@ -65,6 +65,9 @@ const std::map<std::string, Law, std::less<>> kLaws = {
                })}},
     {"drop", {"probability = 0", "probability = 1", of_each(is_dropped)}},
     {"duplicate", {"probability = 0", "probability = 1", every_one_twice}},
+    {"http-error", {"probability = 0", "probability = 1", of_each([](const Message& message) {
+                 return message.dropped() && message.marks == (kCut | kErrorStatus);
+               })}},
     {"partition", {"", "between = [\"0..9\", \"10..19\"]", of_each(is_dropped)}},
     {"reorder", {"probability = 0\nbehind = 1", "probability = 1\nbehind = 1", marked(kHeldBack)}},
     {"reset", {"probability = 0", "probability = 1", of_each([](const Message& message) {
@@ -77,7 +80,7 @@ const std::map<std::string, Law, std::less<>> kLaws = {
 std::vector<std::string> kinds_on_messages() {
   std::vector<std::string> all;
   for (const Kind& kind : kinds())
-    if (kind.known.on_messages && kind.known.declaration.worlds != "programs")
+    if (kind.known.on_messages && kind.known.declaration.worlds.starts_with("sim"))
       all.emplace_back(kind.known.declaration.name);
   return all;
 }
@@ -161,7 +164,7 @@ TEST_P(MessageKind, IsAboutWhomItSelects) {
 
 TEST_P(MessageKind, IsDeclaredForAllWorlds) {
   EXPECT_EQ(kind_of(bare("it", GetParam())).known.declaration.worlds,
-            GetParam() == "stale" ? "sim, live" : "sim, live, programs");
+            GetParam() == "stale" ? "sim, live" : GetParam() == "http-error" ? "sim, live, servers" : "sim, live, programs");
 }
 
 INSTANTIATE_TEST_SUITE_P(All, MessageKind, ::testing::ValuesIn(kinds_on_messages()), [](const auto& kind) {

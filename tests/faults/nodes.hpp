@@ -72,6 +72,14 @@ class Nodes final : public NodeControl {
     begins ? static_cast<void>(misled.insert(node)) : static_cast<void>(misled.erase(node));
     did("mislead", node);
   }
+  void set_disk_fault(NodeId node, const DiskFault&, bool begins) override {
+    begins ? static_cast<void>(with_faulty_disk.insert(node)) : static_cast<void>(with_faulty_disk.erase(node));
+    did("change the disk of", node);
+  }
+  void set_stray_client(NodeId node, const StrayClient&, bool begins) override {
+    begins ? static_cast<void>(with_stray_client.insert(node)) : static_cast<void>(with_stray_client.erase(node));
+    did("connect to", node);
+  }
 
   void skew(NodeId node, double factor) override {
     factors[node] = factor;
@@ -90,6 +98,8 @@ class Nodes final : public NodeControl {
   std::map<NodeId, double> factors;
   std::set<NodeId> misled;
   std::set<NodeId> stalled;
+  std::set<NodeId> with_faulty_disk;
+  std::set<NodeId> with_stray_client;
   std::map<NodeId, int> pauses;
   std::vector<std::string> done;
 

@@ -21,6 +21,19 @@ TEST(Throttle, LetsMessagesPassOneAfterTheOther) {
   EXPECT_EQ(layer.hits(0)[0].hit, 3U);
 }
 
+TEST(Throttle, ABurstPassesWithoutWaitingAndRefillsAtTheRate) {
+  FaultLayer layer = throttled("rate = \"100/s\"\nburst = 3");
+  Stream stream(layer);
+  const auto delays_at = [&](Tick at, int count) {
+    std::vector<std::uint32_t> delays(static_cast<std::size_t>(count));
+    for (std::uint32_t& each : delays) each = stream.message({.at = at}).delay;
+    return delays;
+  };
+  EXPECT_EQ(delays_at(0, 5), (std::vector<std::uint32_t>{0, 0, 0, 10'000, 20'000}));
+  EXPECT_EQ(delays_at(40'000, 3), (std::vector<std::uint32_t>{0, 0, 10'000}));
+  EXPECT_EQ(delays_at(kSecond, 4), (std::vector<std::uint32_t>{0, 0, 0, 10'000}));
+}
+
 TEST(Throttle, WhatFindsTheQueueFullIsTaken) {
   FaultLayer layer = throttled("rate = \"100/s\"\nqueue = 2");
   Stream stream(layer);

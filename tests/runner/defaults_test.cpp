@@ -216,6 +216,19 @@ TEST_F(OldDefaults, DoNotHoldInFormat2) {
   EXPECT_TRUE(saved.programs.is_durable_by_default);
 }
 
+// Release 0.14 wrote http-delay-2.toml.
+TEST_F(OldDefaults, AnHttpDelayOfASavedScenarioHitsEachPacket) {
+  const std::string text = released("http-delay-2.toml");
+  EXPECT_TRUE(loaded(text).faults.at(0).says("per", "packet"));
+  EXPECT_TRUE(
+      load_text(scenario::upgraded_text(text, "it.db"), "it.db", {}).faults.at(0).says("per", "packet"));
+
+  write("scenario.toml", text.substr(text.find('\n')));
+  EXPECT_TRUE(loaded(scenario::effective_toml(directory_ / "scenario.toml", known(), {}))
+                  .faults.at(0)
+                  .says("per", "request"));
+}
+
 TEST_F(OldDefaults, ALaterFormatIsRefused) {
   EXPECT_THAT([this] { loaded("format = 3\ncluster.nodes = 3"); },
               ::testing::ThrowsMessage<InputError>(HasSubstr("\"format\"")));

@@ -108,8 +108,6 @@ TEST(BadFault, SaysWhatIsWrongWithWindowsAndSelectors) {
             "7:9: \"every\" in fault \"wifi\" must be at least \"for\", 10s, not 5s"},
            {with(kDrop, "at = '40.000001s'"),
             "6:6: \"at\" in fault \"wifi\" is after the last deadline, 40s: the fault would never start"},
-           {with(kDrop, "to = 'initiator'"),
-            "6:6: \"to\" in fault \"wifi\" cannot be \"initiator\": the initiator receives no messages"},
            {with(kKill, "for = '1s'"),
             "6:1: fault \"wifi\" cannot have \"for\": kill acts at one moment; to bring the nodes back, "
             "write restart_after = \"3s\""},

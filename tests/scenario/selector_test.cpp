@@ -45,7 +45,6 @@ TEST(Selector, OfMessagesMayNameTheInitiatorAsSender) {
 }
 
 TEST(Selector, RefusesTheInitiatorWhereItCannotBe) {
-  EXPECT_EQ(refusal("to", "\"initiator\""), "cannot be \"initiator\": the initiator receives no messages");
   EXPECT_EQ(refusal("nodes", "\"initiator\""), "cannot be \"initiator\": the initiator is not a node");
 }
 

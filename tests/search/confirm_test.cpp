@@ -45,7 +45,7 @@ struct RepairingServer {
                                            .scope = {{metrics::Symptom::missing_data}}};
     checks::OpenProblems open;
     if (tolerances.empty()) open.failures = checks::evaluate(scenario, std::vector{missing_data}).all;
-    checks::RecoveryWait wait(scenario.plan.limits, scenario.clients.recovery_period.value(), kMinute);
+    checks::RecoveryWait wait(scenario, scenario.clients.recovery_period.value(), kMinute);
     Duration waited = 0;
     while (waited < wait.recovery_period()) {
       waited = std::min(waited + 5 * kSecond, wait.recovery_period());

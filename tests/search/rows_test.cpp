@@ -139,7 +139,11 @@ TEST(DrawnRows, TakeTheGreatestSeed) {
 TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
   ProgramUnderTest subject = described("write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n");
   subject.crash = true;
-  const std::vector<search::Test> rows = drawn_rows(subject, 60, {{7946}, {80, 7946}, 0});
+  using enum metrics::Activity;
+  testgen::FaultFreeTraffic traffic = {{7946}, {80, 7946}, 0};
+  traffic.activities = {writes_files, listens_on_tcp, sends_over_tcp, sends_http_requests,
+                        keeps_connections_open};
+  const std::vector<search::Test> rows = drawn_rows(subject, 60, traffic);
   const std::string all = all_steps_of(rows);
   for (const faults::Kind& kind : faults::kinds())
     if (!kind.generators.empty()) {

@@ -133,7 +133,7 @@ class Author {
   void write_fault(std::int64_t fault) {
     const std::string_view kind =
         one_of({"drop", "delay", "kill", "kill", "pause", "slow", "skew", "churn", "duplicate", "corrupt",
-                "reset", "burst", "reorder", "throttle", "stale", "partition", "delay"});
+                "reset", "burst", "reorder", "throttle", "stale", "partition", "delay", "http-error"});
     say("[[fault]]\nname = \"{} {}\"\nkind = \"{}\"\n", kind, fault, kind);
     if (chance(70)) say("at = {}\n", within_the_run());
     if (kind == "kill" || kind == "churn")
@@ -193,16 +193,19 @@ class Author {
     if (kind == "delay") {
       say("delay = {}\n", chance(10) ? "\"0us\"" : link());
       if (chance(40)) say("correlation = \"{}%\"\n", number(0, 100));
+      if (chance(20)) say("probability = \"{}%\"\n", number(0, 100));
     } else if (kind == "partition") {
       write_sides();
     } else if (kind == "throttle") {
       say("rate = {}\nqueue = {}\n", 1e6 / static_cast<double>(number(1, 5) * link_unit_), number(1, 6));
+      if (chance(30)) say("burst = {}\n", number(1, 6));
     } else if (kind == "burst") {
       write_burst();
     } else {
       say("probability = \"{}%\"\n", chance(10) ? number(0, 1) * 100 : number(1, 90));
     }
     if (kind == "drop") say("what = \"{}\"\n", one_of({"request", "request", "response", "both"}));
+    if (kind == "http-error") say("what = \"{}\"\n", one_of({"request", "response"}));
     if (kind == "duplicate") say("copies = {}\n", number(1, 3));
     if (kind == "reorder" && chance(40)) return say("delay = {}\n", link());
     if (kind == "reorder") say("behind = {}\nat_most = \"{}us\"\n", number(1, 4), span(1, 20));

@@ -37,6 +37,11 @@ inline const std::map<std::string_view, Lines>& needed_lines() {
       {"upgrade", {}},
       {"settle", {}},
       {"dns", {}},
+      {"disk", {{"error", "'full'"}}},
+      {"http-error", {}},
+      {"idle-timeout", {{"after", "'1s'"}}},
+      {"slice", {{"bytes", "4"}}},
+      {"stray-connection", {}},
       {"stall", {}},
       {"action", {{"do", "'poke'"}}},
       {"join", {{"nodes", "1"}}},
@@ -57,6 +62,8 @@ inline std::vector<std::string> bad_values(ParameterType type) {
       return {"5", "'-1s'", "'1001h'", "'5s..1s'", "'long'", "['1s']", "true"};
     case ParameterType::count:
       return {"0", "-1", "1.5", "'three'", "[3]", "inf"};
+    case ParameterType::count_range:
+      return {"-1", "1.5", "'9..3'", "'1..'", "'-1..5'", "'1..2000000000'", "[1, 2]"};
     case ParameterType::number:
       return {"0.5", "-2", "'2x'", "[2]", "inf", "nan"};
     case ParameterType::rate:
@@ -92,6 +99,7 @@ inline std::vector<std::string> bad_values(ParameterType type) {
       return {"5", "'--1s'", "'-1001h'", "'-'", "[]", "'1s..2s'"};
     case ParameterType::name:
     case ParameterType::pattern:
+    case ParameterType::glob:
     case ParameterType::command:
     case ParameterType::domains:
       return {"''", "1", "[]", "true"};
@@ -105,7 +113,7 @@ inline std::vector<std::string> bad_values(ParameterType type) {
 inline const std::map<std::string, std::vector<std::string>>& bad_common_values() {
   static const std::map<std::string, std::vector<std::string>> bad = {
       {"from", {"10", "[]", "'nowhere'", "{ count = 11 }"}},
-      {"to", {"10", "'initiator'", "1.5", "{ share = 0 }"}},
+      {"to", {"10", "1.5", "{ share = 0 }"}},
       {"at", {"5", "'-1s'", "'1001h'", "[]", "'41s'"}},
       {"for", {"5", "'0s'", "'-1s'"}},
       {"until", {"5", "'0s'", "[]"}},

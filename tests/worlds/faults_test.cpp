@@ -35,6 +35,8 @@ const std::vector<Case> kCases = {
     {"duplicate", R"({ name = "a", kind = "duplicate", probability = "40%", copies = 2 })"},
     {"corrupt", R"({ name = "a", kind = "corrupt", probability = "40%" })"},
     {"reset", R"({ name = "a", kind = "reset", probability = "40%" })"},
+    {"status", R"({ name = "a", kind = "http-error", probability = "40%" })"},
+    {"replaced", R"({ name = "a", kind = "http-error", probability = "40%", status = 502, what = "response" })"},
     {"partition", R"({ name = "a", kind = "partition", between = ["0..2", "3..7"] })"},
     {"all", R"({ name = "a", kind = "duplicate", probability = "40%" },
                { name = "b", kind = "corrupt", probability = "20%", to = { share = "50%" } },

@@ -36,7 +36,7 @@ TEST_F(ToldRuns, ASearchMayHaveOnlyJoins) {
   directory_.write("it.toml", R"(extends = "lone.toml"
 search.without = ["action", "burst", "churn", "corrupt", "delay", "dns", "drop", "duplicate", "hold", "kill",
   "partition", "pause", "power-off", "reorder", "reset", "settle", "skew", "slow", "stale", "stall", "stop",
-  "throttle", "upgrade"]
+  "throttle", "upgrade", "disk", "http-error", "idle-timeout", "slice", "stray-connection"]
 )");
   const Ended ended = here({"try", "--runs=12", "--only=search", "--keep-going", "it.toml"});
   EXPECT_THAT(ended.out, HasSubstr("Verdict: ")) << ended.err;

@@ -38,7 +38,8 @@ TEST(ListedKeys, EachHasAMeaningADefaultAndValues) {
 }
 
 TEST(ListedKeys, OneThatSeveralKindsShareTakesTheWordsOfAll) {
-  EXPECT_THAT(hearsay({"list", "schema"}).out, HasSubstr(R"("stale", "slow", "silent", "unreachable"])"));
+  EXPECT_THAT(hearsay({"list", "schema"}).out,
+              HasSubstr(R"("stale", "slow", "drop", "reset", "silent", "unreachable", "close"])"));
 }
 
 TEST(ListedKeys, TheSchemaGivesEachRequestItsOwn) {
@@ -72,9 +73,9 @@ TEST(ListedFaults, NameExactlyTheWorldsThatTakeThem) {
       worlds += takes_fault(fault.name, "nodes = { command = 'true', time = 'real' }")
                     ? ", programs"
                     : ", programs in virtual time";
-    if (worlds.empty() &&
+    if (!worlds.contains("programs") &&
         takes_fault(fault.name, "nodes = { command = 'true', port = 1, actions.poke.run = 'true' }"))
-      worlds = "servers";
+      worlds += ", servers";
     if (worlds.starts_with(", ")) worlds.erase(0, 2);
     EXPECT_THAT(printed, HasSubstr(fmt::format("{}: {} (worlds: {})", fault.name, fault.summary, worlds)));
   }
