@@ -43,6 +43,8 @@ bool Engine::kill(NodeId node, bool wipe) {
   downs_.put(node, downs_[node] + 1);
   down_at_.put(node, now_);
   timers_.drop(node);
+  // While the end of an instant is postponed, the node may have read versions that it has not learned yet.
+  std::erase_if(deliveries_, [node](const VersionDelivery& each) { return each.node == node; });
   held_versions_.went_down(node, wipe);
   commit_counter_.record_down(node, now_, network_.faults().acting_fault());
   update_serving(node);
