@@ -47,6 +47,7 @@ RC_GTEST_PROP(Decide, EachMetricOfEitherSideGetsExactlyOneStatus, ()) {
   const std::vector<Change> all = changes_of_check(before, now);
   for (const checks::MetricSpec* figure : checks::metric_specs()) {
     const std::string name(figure->name);
+    if (!figure->is_compared) continue;
     RC_ASSERT(std::ranges::count(all, name, &Change::name) ==
               (before.contains(name) || now.contains(name) ? 1 : 0));
     if (before.contains(name) != now.contains(name))

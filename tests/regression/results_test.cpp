@@ -53,6 +53,7 @@ TEST(AllResults, EachFigureInTheTableOfChecksCanGetWorse) {
   for (const checks::Kind& kind : checks::kinds())
     for (const checks::MetricSpec& figure : kind.metrics) {
       if (figure.meaning.empty()) continue;  // It only serves another metric.
+      if (!figure.is_compared) continue;
       const std::string name(figure.name);
       const std::int64_t good = figure.counts_findings() ? 0 : 2 * kSecond;
       const std::int64_t bad = figure.counts_findings() ? 1 : 20 * kSecond;

@@ -85,7 +85,7 @@ TEST_P(SameResultsOnScenario, OfTheFolder) {
   scenario::Scenario scenario = scenario::read(file, testing::all_known());
   if (scenario.cluster.nodes > kLarge)
     scenario = scenario::read(file, testing::all_known(), {fmt::format("cluster.nodes={}", kLarge)});
-  const std::set<std::string> declined = {"burst",   "config-push", "corrupt", "growing-loss", "pause",
+  const std::set<std::string> declined = {"burst",   "config-push", "corrupt", "growing-loss", "http-error", "pause",
                                           "reorder", "skew",        "slow",    "stale",        "throttle"};
   EXPECT_EQ(takes_and_agrees(scenario, GetParam()), !declined.contains(GetParam()));
 }

@@ -51,7 +51,7 @@ bool remembers(const Scenario& scenario, const Fault& rule) {
 
 /// Whether the fault may change a message without dropping it.
 bool leaves_a_trace(const Fault& rule) {
-  static const std::set<std::string> kinds = {"corrupt", "delay", "drop", "reorder", "throttle"};
+  static const std::set<std::string> kinds = {"corrupt", "delay", "drop", "http-error", "reorder", "throttle"};
   return kinds.contains(rule.kind);
 }
 

@@ -121,7 +121,7 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
        R"("broken", "invariant_time", "breaches", "bystanders", "reports", "orphans", "late_actions", "slow_actions", )"
        R"("packets", "bytes", "connections", "panics", "undelivered", "islands", "data_recovery", )"
        R"("slow_data", "not_refilled", "forgotten", "late_invariants", "slow_invariants", "lapses", "packets_after", )"
-       R"("bytes_after", "packets_since_fault", "bytes_since_fault", "startup" or "waived")"},
+       R"("bytes_after", "packets_since_fault", "bytes_since_fault", "startup", "write_latency" or "waived")"},
       {"recovery <= 5", "x.toml:31:21: " + durations + " after \"recovery <=\""},
       {"recovery.max <= 5s", "x.toml:31:17: " + signs + " after \"recovery\""},
       {"comit_rate >= 1%", R"(x.toml:31:9: unknown metric "comit_rate"; did you mean "commit_rate"?)"},

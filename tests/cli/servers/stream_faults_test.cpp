@@ -129,13 +129,13 @@ class FaultsOnClients : public WithServers {
   }
 
   static double write_latency_in(const nlohmann::json& result) {
-    return result.at("programs").at("figures").at("write_latency").at("max_us");
+    return result.at("programs").at("figures").at("write_latency").at("longest_ms");
   }
 };
 
 TEST_F(FaultsOnClients, ADelayHitsWritesOnlyIfItNamesTheInitiator) {
   const std::string keys = "delay = '200ms'\nprotocol = 'http'\noptional = true\n";
-  EXPECT_LT(write_latency_in(run_with(fault("slow", "delay", keys))), 1'000);
+  EXPECT_LT(write_latency_in(run_with(fault("slow", "delay", keys))), 1);
   EXPECT_NEAR(write_latency_in(run_with(fault("slow", "delay", keys + "from = 'initiator'"))), 200'000,
               1'000);
 }
@@ -143,7 +143,7 @@ TEST_F(FaultsOnClients, ADelayHitsWritesOnlyIfItNamesTheInitiator) {
 TEST_F(FaultsOnClients, AWriteThatTimesOutHasTheLatencyOfItsTimeout) {
   EXPECT_EQ(
       write_latency_in(run_with(fault("lost", "drop", "probability = 1\nto = 'initiator'\nfor = '7s'"))),
-      5'000'000);
+      5'000);
 }
 
 TEST_F(FaultsOnClients, AFaultOnRequestsCannotSelectTheInitiatorAsReceiver) {
@@ -160,7 +160,7 @@ assert connection.recv(99).startswith(b'HTTP/1.')
   const nlohmann::json result =
       run_with(fault("slow", "delay", "delay = '200ms'\nprotocol = 'http'\nfrom = 'initiator'"),
                "write.run = 'python3 -S write.py {address} {version}'\n");
-  EXPECT_NEAR(write_latency_in(result), 200'000, 1'000);
+  EXPECT_NEAR(write_latency_in(result), 200, 1);
 }
 
 TEST_F(FaultsOnClients, AWriteWhoseResponseIsLostArrivesButIsNotAcknowledged) {
