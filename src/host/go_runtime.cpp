@@ -72,11 +72,14 @@ void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Sy
 /// Hearsay extends its sleeps to save work. This ends the extension if blocked threads may hold all
 /// processors. It assumes at most two, since Go may limit itself to two under a container's CPU quota.
 void wake_needed_sysmons(Machine& machine) {
+  // An awake sysmon takes a processor back after 10 to 20 ms. A thread that has blocked for longer has none.
+  constexpr Nanos kTimeToRetake = 50 * kNanosInMillisecond;
   for (const auto& sysmon : machine.threads) {
     if (!oversleeps(*sysmon)) continue;
     const auto keeps_processor = [&](const auto& thread) {
       return thread->process == sysmon->process &&
-             !(thread->state == Thread::State::waiting && thread->wait.is_parked);
+             !(thread->state == Thread::State::waiting &&
+               (thread->wait.is_parked || machine.now - thread->blocked_at > kTimeToRetake));
     };
     if (std::ranges::count_if(machine.threads, keeps_processor) >= std::min(processors_of_go(machine), 2))
       sysmon->wait.until = std::max(sysmon->wait.requested_until, machine.now + 1);

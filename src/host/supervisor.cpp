@@ -275,6 +275,7 @@ void Supervisor::settle(Thread& thread, const SyscallResult& answer) {
     thread.state = Thread::State::waiting;
     thread.wait = answer.waits;
     thread.waits_since = machine_.calls;
+    if (!answer.waits.is_parked) thread.blocked_at = machine_.now;
     thread.busy_waits =
         thread.polls > std::exchange(thread.polls_at_wait, thread.polls) ? thread.busy_waits + 1 : 0;
     thread.attempted = events_;

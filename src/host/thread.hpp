@@ -78,6 +78,7 @@ struct Thread {
   SyscallWait wait = {};
   std::int64_t result = 0;
   std::uint64_t waits_since = 0;  ///< `Machine::calls` when it blocked, which orders the waiters.
+  Nanos blocked_at = 0;           ///< When it last began a wait in which it was not parked.
   /// The supervisor's count of events that may unblock a call, when `wait.attempt` last failed. It retries
   /// only once that count has grown.
   std::uint64_t attempted = 0;
