@@ -1,7 +1,8 @@
 // Checks that the traffic of servers returns to its normal level after the faults. Traffic is counted in
 // windows of 10 s. It is a storm only if every window for three minutes is far busier than the busiest window
 // of a fault-free reference run, so a periodic exchange is no storm. Most runs need no reference run, since
-// they end with as little traffic as they had before their first fault.
+// they end with as little traffic as they had before their first fault. If that begins earlier, the first
+// second counts instead, but only up to 20 packets per node, since a storm may have begun already.
 //
 // A correct node may keep contacting a peer that is down or has moved. So only the packets among the other
 // nodes count.
@@ -54,7 +55,7 @@ class Rest final : public Check {
       sent_.pop_front();
     }
     while (!earlier_.empty() && earlier_.front().at <= step->at - 3 * kWindow) earlier_.pop_front();
-    if (history_.has_begun() && step->at < first_fault_)
+    if (history_.has_begun() && step->at < std::max(first_fault_, kSecond))
       before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
     if (history_.phase().phase != history::Phase::rest) return;
     has_rested_ |= !is_above_normal();
@@ -89,6 +90,7 @@ class Rest final : public Check {
  private:
   static constexpr Duration kWindow = history::FaultFreeReference::kWindow;
   static constexpr Duration kMinStormDuration = 3 * kMinute;
+  static constexpr std::size_t kFewPerNode = 200;  // Packets in one window.
 
   struct Sent {
     Tick at;
@@ -116,8 +118,10 @@ class Rest final : public Check {
     }
     counted_ = static_cast<std::size_t>(std::ranges::count_if(sent_, std::bind_front(&Rest::counts, this)));
     why_not_ = why_not_evaluated();
-    has_rested_ =
-        counted_ <= before_ + before_ / 2 && expectation_on(kRestless, context_.scenario) == nullptr;
+    const std::size_t harmless = before_ + before_ / 2;
+    has_rested_ = counted_ <= (first_fault_ < kSecond ? std::min(harmless, kFewPerNode * history_.nodes())
+                                                      : harmless) &&
+                  expectation_on(kRestless, context_.scenario) == nullptr;
     if (is_undecided()) exchange_ = busiest_exchange();
   }
 

@@ -93,6 +93,22 @@ TEST(Rest, OnlyTrafficThatStaysFarAboveThatOfACalmRunIsAStorm) {
   EXPECT_TRUE(after_traffic(kNever, 7).empty());
 }
 
+TEST(Rest, AFaultFromTheStartNeedsAReferenceRunOnlyForMuchTraffic) {
+  const auto is_undecided_with = [](Duration between_packets) {
+    scenario::Scenario scenario = written_server();
+    scenario.faults.emplace_back();
+    Written run(scenario);
+    for (Tick at = between_packets / 2; at < 20 * kSecond; at += between_packets) {
+      run.add(history::Message{at, 0, 1, history::Message::Type::sent});
+      run.add(history::InstantEnd{at});
+    }
+    run.conclude(20 * kSecond);
+    return run.checks().are_undecided();
+  };
+  EXPECT_FALSE(is_undecided_with(100 * kMillisecond));
+  EXPECT_TRUE(is_undecided_with(kMillisecond));
+}
+
 TEST(Rest, OnlyPacketsAmongTheNodesThatAreUpMakeAStorm) {
   for (const NodeId receiver : {1U, 2U}) {
     scenario::Scenario scenario = written_server();
