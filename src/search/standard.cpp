@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
+#include <ranges>
 
 #include "base/errors.hpp"
 #include "base/median.hpp"
@@ -87,63 +89,46 @@ class SuiteFitter {
         plan_(listener, kParts),
         confirmer_(runner, program, listener, false) {}
 
-  /// Scales the times of the tests named in `only`, or of all tests if it is empty, to the program's measured
-  /// timers.
+  /// Fits the tests named in `only`, or all tests if it is empty, to the program.
   StandardSuite fit(std::uint64_t seed, const std::vector<std::string>& only, const TakeFitted& take) && {
-    std::vector<Test> entries = standard_tests(program_, seed);
-    for (const std::string& name : only) test_among(entries, name);
-    const auto is_left_out = [&only](const Test& test) {
-      return only.empty() ? entry_of(test.name).servers == UsedBy::on_request
-                          : !std::ranges::contains(only, test.name);
-    };
-    const auto applies = [&](const Test& test) { return test.why_not.empty() && !is_left_out(test); };
-    auto tests = static_cast<std::size_t>(std::ranges::count_if(entries, applies));
+    const std::vector<Test> all = standard_tests(program_, seed);
+    for (const std::string& name : only) test_among(all, name);
+    std::ranges::copy_if(all, std::back_inserter(chosen_), [&only](const Test& test) {
+      return only.empty() ? entry_of(test.name).servers != UsedBy::on_request
+                          : std::ranges::contains(only, test.name);
+    });
     plan_.expect(kMeasuring, (program_.server() ? 2 : 1) + (program_.has_members() ? kRunsOfDetection : 0));
-    plan_.expect(kTrying, tests);
+    plan_.expect(kTrying, static_cast<std::uint64_t>(std::ranges::count(chosen_, "", &Test::why_not)));
 
+    // The first draft needs only one run.
     Test fault_free = test_among(fixed_tests(program_, seed), kFaultFree);
     fault_free.test.deadline = 4 * kUsualDeadline;
     const metrics::Outcome undisturbed =
         run_measuring("running without faults", scenario_of(fault_free, program_));
-    const Duration deadline = deadline_for(undisturbed);
-    const MessagePace pace(scenario_of(fault_free, program_), undisturbed);
+    if (undisturbed.interrupted) return {};
+    deadline_ = deadline_for(undisturbed);
+    pace_.emplace(scenario_of(fault_free, program_), undisturbed);
+    draft(take);
+
+    // The second one has the program's timers.
     if (program_.server() && !undisturbed.lag && !program_.file.run.age) measure_timers(fault_free);
-    for (Test& entry : entries) {
-      // `check` compares the traffic itself, and needs no expectation on it.
-      entry.test.expectations.clear();
-      entry.test.rest.table_at("clients").erase("watch");
-      entry.test.deadline = deadline;
-      if (suite_.oldest) entry.test.set_text("run", "age", "0s.." + format_duration(*suite_.oldest));
-      if (entry.name == kDeadMachine && program_.has_members()) measure_detection(entry);
-    }
+    if (const auto death = std::ranges::find(all, kDeadMachine, &Test::name);
+        death != all.end() && program_.has_members())
+      measure_detection(with_suite_keys(*death));
     plan_.finish(kMeasuring);
-    std::erase_if(entries, is_left_out);
-    std::vector<std::uint64_t> sizes;
-    std::ranges::transform(entries, std::back_inserter(sizes), &Test::size);
-    for (Test& entry : entries) {
-      // A large scenario gets half the usual `run.first_runs`, the number of runs that `check` plans for it.
-      // A few large scenarios would otherwise take a quarter of the time of each passing `check`.
-      const bool is_large = program_.server() && entry.size() > 2 * upper_median(sizes);
-      if (program_.server()) fit_to_server(entry);
-      pace.lengthen_faults(entry.test);
-      if (!program_.server()) spread_writes(entry.test);
-      pace.fit(entry.test);
-      if (entry.meets_a_write) aim_at_write(entry.test);
-      entry.test.set("run", "first_runs", kFirstRunsOfSuite / (is_large ? 2 : 1)).is_timed = true;
-      if (entry.test.nodes == 1) entry.why_not = "it needs at least 2 nodes";
-      StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(entry)});
+    draft(take);
+
+    for (auto [chosen, test] : std::views::zip(chosen_, suite_.tests)) {
       if (!test.test.why_not.empty()) continue;
-      runner::Progress progress(plan_, kTrying, 1, "trying " + test.test.name);
-      try_out(test);
-      if (random_phases_ && program_.server()) {
-        draw_phases(test.test, pace.shortest_fault(test.test.test));
-        pace.fit(test.test.test);
-      }
-      if (!test.test.why_not.empty())
-        --tests;
-      else if (take)
-        take(test.test, tests);
-      progress.done(1);
+      StandardTest tried = {.test = fitted(chosen), .is_tried = true};
+      if (only.empty() && has_included(chosen.replaced_by))
+        tried.test.why_not = quote(chosen.replaced_by) + " takes its place";
+      else
+        try_out(tried);
+      if (runner_.interrupted()) break;
+      tried.test = with_phases(std::move(tried.test));
+      test = std::move(tried);
+      if (take) take(suite_);
     }
     return std::move(suite_);
   }
@@ -151,6 +136,52 @@ class SuiteFitter {
  private:
   enum Part : std::uint8_t { kMeasuring, kTrying, kParts };
   static constexpr int kRunsOfDetection = 5;
+
+  void draft(const TakeFitted& take) {
+    suite_.tests.clear();
+    for (const Test& each : chosen_) suite_.tests.push_back({with_phases(fitted(each))});
+    if (take) take(suite_);
+  }
+
+  bool has_included(std::string_view name) const {
+    return std::ranges::any_of(suite_.tests, [name](const StandardTest& each) {
+      return each.test.name == name && each.is_included();
+    });
+  }
+
+  Test with_suite_keys(Test entry) const {
+    // `check` compares the traffic itself, and needs no expectation on it.
+    entry.test.expectations.clear();
+    entry.test.rest.table_at("clients").erase("watch");
+    entry.test.deadline = deadline_;
+    if (suite_.oldest) entry.test.set_text("run", "age", "0s.." + format_duration(*suite_.oldest));
+    return entry;
+  }
+
+  /// Returns the test with times that fit what has been measured so far.
+  Test fitted(const Test& chosen) const {
+    Test entry = with_suite_keys(chosen);
+    // A large scenario gets half the usual `run.first_runs`, the number of runs that `check` plans for it.
+    // A few large scenarios would otherwise take a quarter of the time of each passing `check`.
+    const auto sizes = chosen_ | std::views::transform(&Test::size) | std::ranges::to<std::vector>();
+    const bool is_large = program_.server() && entry.size() > 2 * upper_median(sizes);
+    if (program_.server()) fit_to_server(entry);
+    pace_.value().lengthen_faults(entry.test);
+    if (!program_.server()) spread_writes(entry.test);
+    pace_.value().fit(entry.test);
+    if (entry.meets_a_write) aim_at_write(entry.test);
+    if (entry.strains_detector) entry.long_steps = 1;
+    entry.test.set("run", "first_runs", kFirstRunsOfSuite / (is_large ? 2 : 1)).is_timed = true;
+    if (entry.test.nodes == 1) entry.why_not = "it needs at least 2 nodes";
+    return entry;
+  }
+
+  Test with_phases(Test entry) const {
+    if (!random_phases_ || !program_.server() || !entry.why_not.empty()) return entry;
+    draw_phases(entry, pace_.value().shortest_fault(entry.test));
+    pace_.value().fit(entry.test);
+    return entry;
+  }
 
   metrics::Outcome run_measuring(const std::string& what, const scenario::Scenario& scenario) {
     runner::Progress progress(plan_, kMeasuring, 1, what);
@@ -199,11 +230,35 @@ class SuiteFitter {
     entry.test.recovery_period = std::max(entry.recovery_period(), 3 * detection / kSecond * kSecond);
   }
 
+  /// Raises the loss in steps of ten points, until a run has a few false deaths. A change to the failure
+  /// detector shows only near that limit. The loss stays low enough for the program to pass. `made` is the
+  /// run of `entry`, and both are updated.
+  void raise_loss(Test& entry, Confirmation& made) {
+    constexpr std::int64_t kFewFalseDeaths = 3;
+    const auto passes = [](const TestResult& result) {
+      return result.bugs.empty() && result.evaluation.reasons.empty() &&
+             result.evaluation.unevaluated.empty();
+    };
+    for (int percent = 30; percent <= 70 && passes(made.result); percent += 10) {
+      const auto deaths = made.result.run_result().stats_of(checks::kFalseDeaths);
+      if (deaths && deaths->sum >= kFewFalseDeaths) return;
+      Test harsher = entry;
+      harsher.test.steps.front().set("probability", percent / 100.0);
+      std::optional<Confirmation> next = run(harsher);
+      if (!next || !passes(next->result)) return;
+      entry = std::move(harsher);
+      made = *std::move(next);
+    }
+  }
+
   /// Runs a test once, to see whether it applies. If it passes and ends early, its recovery period is
   /// quadrupled: among many runs a few recover late, and the longer period costs the others nothing.
   void try_out(StandardTest& test) {
     Test& entry = test.test;
-    const std::optional<Confirmation> made = run(entry);
+    runner::Progress progress(plan_, kTrying, 1, "trying " + entry.name);
+    std::optional<Confirmation> made = run(entry);
+    if (made && entry.strains_detector) raise_loss(entry, *made);
+    progress.done(1);
     if (!made) {
       entry.why_not = "its cluster could not run";
       test.error = confirmer_.last_refusal();
@@ -215,6 +270,8 @@ class SuiteFitter {
       entry.why_not = "nodes sent each other " + entry.idle_text;
     else if (!result.evaluation.reasons.empty())
       entry.why_not = result.evaluation.reasons.front();
+    else if (!result.evaluation.unevaluated.empty())
+      entry.why_not = result.evaluation.unevaluated.front();
     if (!result.bugs.empty()) return;
     const bool ends_early = result.outcome.duration < entry.busy_until() + made->test.recovery_period();
     entry.test.recovery_period = (ends_early ? 4 : 1) * made->test.recovery_period();
@@ -225,6 +282,9 @@ class SuiteFitter {
   const ProgramUnderTest& program_;
   runner::WorkPlan plan_;
   Confirmer confirmer_;
+  std::vector<Test> chosen_;  // The tests before they are fitted, in the order of `suite_.tests`.
+  Duration deadline_ = kUsualDeadline;
+  std::optional<MessagePace> pace_;
   StandardSuite suite_;
 };
 
@@ -251,9 +311,10 @@ std::vector<Test> chosen_standard_tests(runner::Runner& runner, const ProgramUnd
 
 Test standard_test(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                    std::string_view name, runner::Listener& listener) {
-  const StandardTest test =
-      SuiteFitter(runner, program, listener, true).fit(seed, {std::string(name)}, {}).tests.front();
-  if (!test.test.why_not.empty() && !runner.interrupted())
+  const StandardSuite suite = SuiteFitter(runner, program, listener, true).fit(seed, {std::string(name)}, {});
+  if (runner.interrupted()) return {};
+  const StandardTest& test = suite.tests.front();
+  if (!test.test.why_not.empty())
     throw InputError("the test " + quote(name) + " does not apply: " + test.test.why_not +
                      (test.error.empty() ? "" : ": " + test.error));
   return test.test;

@@ -21,6 +21,12 @@ struct StandardTest {
   Test test;                               ///< If its `why_not` is set, the suite omits it.
   std::vector<std::string> failures = {};  ///< The signatures with which the test currently fails.
   std::string error = {};  ///< Why the test's cluster could not run, possibly in several lines.
+  bool is_tried = false;   ///< Whether it has been run on the program.
+
+  /// Whether the suite has it. A test that may not apply is added only once it has been tried.
+  bool is_included() const {
+    return test.why_not.empty() && (is_tried || (!test.may_not_apply && test.idle_text.empty()));
+  }
 };
 
 struct StandardSuite {
@@ -30,11 +36,11 @@ struct StandardSuite {
   std::vector<StandardTest> tests = {};
 };
 
-/// Receives each applicable test as soon as it is fitted. `tests` is an upper bound on the size of the suite.
-using TakeFitted = std::function<void(const Test& test, std::size_t tests)>;
+/// Receives the suite as soon as it is usable, and again after each refinement.
+using TakeFitted = std::function<void(const StandardSuite& suite)>;
 
 /// Measures the program, fits the tests to it, and runs each once. Throws `CannotRun` if it forms no cluster.
-/// After an interruption, the result is incomplete.
+/// After an interruption, the result is the last suite that `take` has received, or empty.
 StandardSuite standard_suite(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                              runner::Listener& listener, const TakeFitted& take);
 
@@ -45,6 +51,7 @@ std::vector<Test> chosen_standard_tests(runner::Runner& runner, const ProgramUnd
                                         runner::Listener& listener);
 
 /// Returns one test of the standard suite, fitted to the program. Throws `InputError` if it does not apply.
+/// After an interruption, the result is empty.
 Test standard_test(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                    std::string_view name, runner::Listener& listener);
 

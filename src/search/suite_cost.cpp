@@ -58,12 +58,12 @@ SuiteCost SuiteCostMeter::cost_of(std::size_t scenarios) const {
   SuiteCost cost = {.costly_polls = costly_polls_};
   for (std::size_t i = 0; i < scenarios && !samples_.empty(); ++i) {
     const Sample& sample = samples_[i % samples_.size()];
-    const auto add = [&sample](SuiteCost::Runs& runs, std::uint32_t count) {
-      runs.count += count;
-      runs.time += sample.time * count;
+    const auto add = [&sample](SuiteCost::Runs& runs, std::uint32_t pairs) {
+      runs.count += std::uint64_t{2} * pairs;
+      runs.time += 2 * sample.time * pairs;
     };
-    add(cost.check, sample.is_in_real_time ? sample.first_runs : regression::few_runs(sample.first_runs));
-    add(cost.older, sample.first_runs);
+    add(cost.check, sample.is_in_real_time ? sample.first_runs : 1);
+    add(cost.other_messages, sample.first_runs);
   }
   return cost;
 }

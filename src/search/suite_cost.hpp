@@ -16,8 +16,8 @@ struct SuiteCost {
     Duration time = 0;  ///< The processor time of Hearsay and the nodes.
   };
 
-  Runs check = {};  ///< The runs of the newer build, if nothing looks worse.
-  Runs older = {};  ///< The runs that `check` plans for the older build (`run.first_runs` for each scenario).
+  Runs check = {};           ///< The runs of both builds if all pairs agree.
+  Runs other_messages = {};  ///< The same if no pair agrees: `run.first_runs` pairs for each scenario.
   /// The poll interval of each request, by its key, if polling is most of the work. Otherwise empty.
   std::map<std::string, Duration> costly_polls = {};
 };

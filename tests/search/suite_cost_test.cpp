@@ -23,7 +23,7 @@ TEST(CostOfASuite, CountsItsRuns_AndNamesPollsThatAreMostOfTheWork) {
     SuiteCostMeter meter(runner);
     meter.measure(polled);
     const SuiteCost cost = meter.cost_of(2);
-    EXPECT_EQ(cost.older.count, 12U);
+    EXPECT_EQ(cost.other_messages.count, 24U);
     EXPECT_EQ(cost.check.count, 4U);
     EXPECT_EQ(cost.costly_polls.contains("members"), work_of_nodes == 10);
   }

@@ -134,6 +134,7 @@ struct InitOptions {
   std::string test_name;  // The test to write (--with); empty means "loss".
   ProgramOptions program;
   std::optional<std::uint64_t> seed;
+  std::optional<Duration> time;
 };
 
 using discovery::DescriptionDraft;
@@ -218,13 +219,20 @@ void init_standard_suite(const InitOptions& options) {
       return write_builtin_suite(file, scenario, directory, options.seed);
     }
   }
-  const std::optional<ProbeResult> probed = probe_program(command, options.program);
-  if (!probed) throw runner::Interrupted();
-  TestFiles(command, probed->program).write_standard_suite(directory, options.seed.value_or(1));
+  runner::limit_time(options.time);
+  try {
+    const std::optional<ProbeResult> probed = probe_program(command, options.program);
+    if (!probed) throw runner::Interrupted();
+    TestFiles(command, probed->program).write_standard_suite(directory, options.seed.value_or(1));
+  } catch (const runner::Interrupted&) {
+    if (runner::was_signalled()) throw;
+    throw CannotRun("the time of --for ran out during the first run of the program, so nothing was written");
+  }
 }
 
 void init(InitOptions options) {
   if (options.test_name == kStandard) return init_standard_suite(options);
+  if (options.time) throw InputError("--for needs --with standard");
   if (std::error_code error;
       options.node.empty() && scenario::is_yaml(options.name) && std::filesystem::exists(options.name, error))
     options.node =
@@ -287,6 +295,9 @@ void add_init(CLI::App& app, int&) {
   command.add_option("--seed", options->seed, "The seed of the scenario; it also chooses the random faults")
       ->check(seed_range())
       ->needs(node);
+  add_duration(command, "--for", options->time,
+               "With --with standard: stop fitting the scenarios after this time, by the wall clock, and "
+               "keep the suite as it is");
   for (CLI::Option* option : options->program.add_to(command)) option->needs(node);
   command.callback([options] {
     init(*options);

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
@@ -40,6 +41,8 @@ std::string file_of_test(const search::Test& test) {
 std::string remark_on_test(const search::StandardTest& test) {
   std::vector<std::string> parts;
   if (!test.test.why_not.empty()) parts.push_back("left out: " + test.test.why_not);
+  if (test.test.why_not.empty() && !test.is_tried)
+    parts.emplace_back(test.is_included() ? "not tried" : "left out: not tried");
   if (!test.failures.empty()) parts.push_back(fmt::format("fails today: {}", fmt::join(test.failures, "; ")));
   if (parts.empty()) parts.push_back(test.test.comment());
   return printable(fmt::format("{}", fmt::join(parts, "; it ")));
@@ -49,9 +52,10 @@ std::string overview_of(const search::StandardSuite& suite) {
   report::Table table({{"", report::Align::left}, {"", report::Align::left}, {"", report::Align::left}});
   bool has_failures = false;
   for (const search::StandardTest& test : suite.tests) {
-    table.add({!test.test.why_not.empty() ? "-"
-               : test.failures.empty()    ? "✓"
-                                          : "!",
+    table.add({!test.is_included()     ? "-"
+               : !test.is_tried        ? "?"
+               : test.failures.empty() ? "✓"
+                                       : "!",
                file_of_test(test.test), remark_on_test(test)});
     has_failures |= test.test.why_not.empty() && !test.failures.empty();
   }
@@ -66,8 +70,17 @@ std::string overview_of(const search::StandardSuite& suite) {
     text +=
         fmt::format("Runs begin at cluster ages of up to {}. For a slower timer, raise \"age\" in [run].\n",
                     format_duration(*suite.oldest));
+  if (runner::interrupted())
+    text +=
+        "The suite is usable, but `init` was stopped before it had fitted and tried all scenarios. To finish "
+        "them, run it "
+        "again with a new directory.\n";
   if (has_failures) text += "The check accepts what fails today, unless it gets worse.\n";
   return text;
+}
+
+std::uint64_t included_in(const search::StandardSuite& suite) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(suite.tests, &search::StandardTest::is_included));
 }
 
 std::string time_of(const search::SuiteCost::Runs& runs) {
@@ -81,10 +94,10 @@ std::string early_estimate(const search::SuiteCost& cost) {
 
 std::string sentences_on_cost(const search::SuiteCost& cost) {
   std::string text = fmt::format(
-      "A check of a refactoring takes about {} of processor time ({} runs). The base build takes up to {} "
-      "more "
-      "({} runs), unless its runs are in the cache.",
-      time_of(cost.check), cost.check.count, time_of(cost.older), cost.older.count);
+      "A check of a refactoring takes about {} of processor time ({} runs). If a change alters the messages, "
+      "it takes {} "
+      "({} runs) or more. The cache saves up to half of that.",
+      time_of(cost.check), cost.check.count, time_of(cost.other_messages), cost.other_messages.count);
   std::vector<std::string> polls;
   polls.reserve(cost.costly_polls.size());
   for (const auto& [key, period] : cost.costly_polls)
@@ -188,26 +201,31 @@ void TestFiles::write_standard_suite(const std::filesystem::path& directory, std
 
   runner::LocalRunner runner(1);
   search::SuiteCostMeter meter(runner);
-  const auto measure_cost = [&](const search::Test& test, std::size_t tests) {
-    meter.measure(search::scenario_of(test, program_));
-    if (meter.measured() == 1 && !runner::interrupted())
-      progress_line().notice(early_estimate(meter.cost_of(tests)));
+  std::set<std::string> measured;
+  const auto update_files = [&](const search::StandardSuite& suite) {
+    for (const search::StandardTest& test : suite.tests) {
+      const std::filesystem::path path = directory / file_of_test(test.test);
+      if (std::error_code ignored; !test.is_included()) {
+        std::filesystem::remove(path, ignored);
+        continue;
+      }
+      write_scenario(path, text_of(test.test, path));
+      if (!test.is_tried || !measured.insert(test.test.name).second) continue;
+      meter.measure(search::scenario_of(test.test, program_));
+      if (meter.measured() == 1 && !runner::interrupted())
+        progress_line().notice(early_estimate(meter.cost_of(included_in(suite))));
+    }
   };
   const search::StandardSuite suite =
-      search::standard_suite(runner, program_, seed, progress_line(), measure_cost);
-  if (runner::interrupted()) throw runner::Interrupted();
-  std::uint64_t written = 0;
-  for (const search::StandardTest& test : suite.tests) {
-    if (!test.test.why_not.empty()) continue;
-    const std::filesystem::path path = directory / file_of_test(test.test);
-    files.write(path, text_of(test.test, path));
-    ++written;
-  }
+      search::standard_suite(runner, program_, seed, progress_line(), update_files);
+  if (suite.tests.empty()) throw runner::Interrupted();
+  const std::uint64_t written = included_in(suite);
   if (written > 0) files.keep();
   print(overview_of(suite));
   if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
-  print(sentences_on_cost(meter.cost_of(written)));
+  if (meter.measured() > 0) print(sentences_on_cost(meter.cost_of(written)));
   print(next_steps(written, directory));
+  if (runner::was_signalled()) throw runner::Interrupted();
 }
 
 void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,

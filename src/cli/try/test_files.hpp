@@ -20,8 +20,8 @@ class TestFiles {
   std::string text_of(const search::Test& test, const std::filesystem::path& path) const;
 
   /// Writes the *standard suite*, a directory of scenarios for `hearsay check`, and prints the commands to
-  /// use it. It first runs the program, to fit the scenarios' durations to it. It overwrites no file, and
-  /// writes all files or none.
+  /// use it. It writes a usable suite after one run of the program, and then fits the scenarios to it. An
+  /// interruption keeps the suite as it is. It overwrites no file of the user.
   void write_standard_suite(const std::filesystem::path& directory, std::uint64_t seed) const;
 
  private:

@@ -27,6 +27,7 @@ class MechanismTests {
   }
 
  private:
+  static constexpr std::string_view kBlackout = "blackout";
   static constexpr Duration kDetect = kUsualDetection;
   static constexpr Duration kWrites = 20;
   static constexpr Duration kWritesOfAgedNode = 40;
@@ -127,6 +128,13 @@ class MechanismTests {
         2, {ageing, restart(last_, ageing.end(blank_.nodes) + kDetect / 2, 2 * kDetect)}, kDetect,
         kWritesOfAgedNode * blank_.nodes)
         .long_steps = 1;
+    Test& blackout =
+        add(kBlackout, "All machines lose power together. They must keep each acknowledged write.", 2,
+            {testgen::step_of("blackout", "power-off", "nodes = \"*\"\nstate = \"keep\"", kEarly, kSecond)},
+            kDetect / 2);
+    blackout.may_not_apply = blackout.ignores_detection = true;
+    if (!program_.is_durable() || !program_.has_versions() || !program_.promises_delivery())
+      blackout.why_not = "the server stores no writes";
   }
 
   void add_tests_of_rejoining() {
@@ -144,16 +152,25 @@ class MechanismTests {
                                      fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")),
                                      kEarly, 3 * kDetect)},
              0);
+    // The cut outlasts the start of the pause, so that the node wakes up with unanswered probes.
     add("graceful restart",
-        "The last node is asked to leave, and starts again with its data directory. It must rejoin.", 2,
-        {testgen::step_of("restart", "stop", of_last_ + "\nstate = \"keep\"", kEarly, kDetect / 2)}, kDetect);
+        "The last node is asked to leave, and starts again with its data directory. It must rejoin. Later it "
+        "is cut off "
+        "briefly and then paused, and must not take its peers for dead.",
+        2,
+        {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), 5 * kDetect / 2,
+                          7 * kDetect / 8),
+         testgen::step_of("freeze", "pause", of_last_, 23 * kDetect / 8, 3 * kDetect / 2),
+         testgen::step_of("restart", "stop", of_last_ + "\nstate = \"keep\"", kEarly, kDetect / 2)})
+        .long_steps = 2;
     add("missing route",
         "The last node has no route to the others, so each send and connect fails at once. It must keep "
         "trying.",
         2,
         {testgen::step_of("no route", "partition",
                           fmt::format("between = [{}, \"*\"]\nhow = \"unreachable\"", last_), kSecond,
-                          5 * kDetect / 2)});
+                          5 * kDetect / 2)})
+        .replaced_by = kBlackout;
   }
 
   /// Adds a test that kills the first node. That node is usually the leader, and the other tests kill only

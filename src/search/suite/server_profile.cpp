@@ -52,7 +52,8 @@ class ServerTests {
     if (program_.has_invariants())
       tests_.back().test.set_text("clients", "watch", format_duration(checks::kRelapseWatchTime));
     add("loss", "The network loses packets at random. Nodes must retransmit.", kHalfMinute,
-        {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
+        {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)})
+        .strains_detector = program_.has_members();
     if (!is_one) add_faults_on_nodes();
     if (program_.is_map()) add_tests_of_maps();
     if (program_.is_map() && program_.file.programs.owned && members_.size() > 1 && !is_one) add_deletes();

@@ -81,6 +81,7 @@ std::span<const TestEntry> all_tests() {
       {"seed crash", standard},
       {"isolated restart", standard},
       {"aged restart", standard},
+      {"blackout", standard},
       {"one-link blip", standard},
       {"graceful restart", standard},
       {"missing route", standard},

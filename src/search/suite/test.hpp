@@ -81,6 +81,10 @@ struct Test {
   /// How many of the first steps must keep most of their length when the standard suite randomizes the
   /// lengths of faults.
   std::size_t long_steps = 0;
+  /// Whether the standard suite raises the loss of its first step until live nodes are reported dead.
+  bool strains_detector = false;
+  std::string_view replaced_by =
+      {};  ///< An earlier test that takes its place in the standard suite, if that applies.
 
   /// Returns `about` with the actual length of the first step.
   std::string comment() const;

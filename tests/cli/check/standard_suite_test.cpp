@@ -101,6 +101,28 @@ TEST_F(StandardJob, FitsTheFaultsToASlowDetector) {
   EXPECT_EQ(file("suite/one.toml"), file("suite/seed-crash.toml"));
 }
 
+TEST_F(StandardJob, RaisesTheLossUntilLiveNodesCountAsDead) {
+  const auto loss_with = [this](const std::string& timeout) {
+    describe("0 " + timeout);
+    EXPECT_EQ(here({"init", "--node=server.toml", "--with=standard", timeout}).exit_code, 0);
+    const std::string text = file(timeout + "/loss.toml");
+    return std::stoi(text.substr(text.find("probability = \"") + 15));
+  };
+  EXPECT_LT(loss_with("2000"), 70);
+  EXPECT_EQ(loss_with("8000"), 70);
+}
+
+TEST_F(StandardJob, AnInterruptionLeavesAUsableSuite) {
+  Process init({"init", "--node=server.toml", "--with=standard", "suite"},
+               {.directory = directory_.path("")});
+  init.wait_for("a first estimate");
+  init.signal(SIGINT);
+  const Ended ended = init.wait();
+  EXPECT_EQ(ended.exit_code, 130);
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("not tried"), HasSubstr("The suite is usable")));
+  EXPECT_EQ(here({"run", "suite/partition.toml", "suite/seed-crash.toml", "--repeat=1"}).exit_code, 0);
+}
+
 TEST_F(StandardJob, ReplacesNoFile) {
   std::filesystem::create_directory(directory_.path("suite"));
   directory_.write("suite/loss.toml", "mine");
