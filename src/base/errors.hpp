@@ -53,6 +53,12 @@ class CannotRun : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// Thrown if the program exists, but its nodes exit during their start or form no cluster.
+class ClusterDoesNotStart : public CannotRun {
+ public:
+  using CannotRun::CannotRun;
+};
+
 /// Thrown if the servers acknowledge no HTTP write even though no fault is active, and the cause is not
 /// denied access.
 class WritesFail : public CannotRun {

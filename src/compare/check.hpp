@@ -3,19 +3,15 @@
 // The logic of `hearsay check`: whether scenarios have regressed, against a stored baseline or an older
 // build.
 //
-// Runs are made in stages. The "first runs" (`CheckJob::runs`) are a scenario's planned sample, and more
-// follow while a metric looks worse.
+// It takes a first sample of each scenario. Then it repeatedly gives more runs to the scenario with the most
+// evidence of a regression per unit of work. It stops at the first proven regression, or when no scenario
+// needs more runs. A scenario needs its *first runs* (`CheckJob::runs`), and further ones while a metric
+// looks worse.
 //
-// Against a baseline, each scenario of a suite begins with an eighth of its first runs, but at least two. It
-// begins with one run if, in an earlier scenario, the program has sent three times as much as in the
-// baseline. Once a scenario has regressed, only two more suspicious ones complete their first runs. A
-// frequent failure that is new, or that seems to be fixed, still gets the runs to decide it.
-//
-// Two builds in virtual time get only the runs that the decision needs. Both begin with the same few seeds,
-// and each run yields a trace (a hash of its messages). Where the traces of a seed differ, the older build
-// completes its first runs, and the newer one gets more only while a metric looks worse. But if most traces
-// are equal, the change acts only under some faults, so the newer build also completes its first runs in the
-// scenarios whose traces differ.
+// Two builds in virtual time run in *pairs*: the same scenario and seed on both. The first sample is one
+// pair. A pair *agrees* if both builds send the same messages (`metrics::MessageOutline`), and no metric is
+// worse. If all pairs agree, the check passes. Otherwise each scenario gets a second pair, and one with a
+// pair that disagrees gets its first runs.
 //
 // A failure or warning that the baseline does not have must outlast the full recovery period in one run.
 // Later runs with only such findings stop waiting sooner: after twice the longest time that the baseline has
@@ -34,6 +30,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "regression/decide.hpp"
@@ -51,7 +48,8 @@ struct CheckTerms {
   std::string baseline = {};  ///< The path of the baseline file.
   /// An older checkout, or its command. For built-in nodes, it may also be another Hearsay executable.
   std::string against = {};
-  std::string program = {};  ///< The version of this Hearsay.
+  std::string program = {};      ///< The version of this Hearsay.
+  std::string base_commit = {};  ///< The Git commit of the older checkout, if it has one.
 };
 
 /// One scenario to measure, and what it is compared with.
@@ -62,6 +60,7 @@ struct CheckJob {
   std::optional<baseline::BaselineEntry> before = {};  ///< The old results. Empty if there are none yet.
   std::vector<std::string> notes = {};
   std::vector<std::string> gaps = {};
+  std::vector<std::string> warnings = {};
   std::vector<std::string> set = {};  ///< The settings that the comparison has added to the scenario.
 
   bool against = false;  ///< Whether it is compared with an older build, instead of a baseline.
@@ -75,12 +74,22 @@ struct CheckJob {
   bool adds_runs = false;
   std::set<NodeId> unchanged_nodes = {};  ///< The nodes that have the same command in `older` and `scenario`.
 
-  bool stops_early = false;  ///< Whether both builds may stop before `runs` if nothing hints at a regression.
+  bool stops_early = false;  ///< Whether both builds may stop before `runs` if their pairs agree.
   /// Whether `older` makes all `runs` even if the decision needs fewer, so that they can be cached for later
   /// checks.
   bool fills_cache = false;
 
+  std::string why_alone = {};  ///< Why the older build cannot run this scenario, so that nothing is compared.
+
   bool is_missing_baseline() const { return !against && !before; }
+  bool is_alone() const { return !why_alone.empty(); }
+
+  void leave_alone(std::string why) {
+    why_alone = std::move(why);
+    older.reset();
+    before.reset();
+    stops_early = false;
+  }
 };
 
 /// Gives each job its entry in the baseline, if there is one. Throws `InputError` if the two cannot be

@@ -9,7 +9,7 @@
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
 #include "compare/check_sides.hpp"
-#include "compare/checked_runs.hpp"
+#include "compare/stage_runner.hpp"
 #include "regression/unpaired_test.hpp"
 #include "verdict/uncertainty.hpp"
 
@@ -130,12 +130,18 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
   for (const CheckJob& work : all) scenarios += old.contains(work.scenario.name) ? 0 : 1;
   warn_of_few_runs(all, scenarios, listener);
   runner::WorkPlan plan(listener, all.size());
-  expect_first_runs(all, plan);
+  for (std::size_t i = 0; i < all.size(); ++i) plan.expect(i, all[i].runs);
+  StageRunner stage_runner(runner, runner, plan, all.size());
+  const auto extend = [&](std::size_t i, CheckedRuns& runs, std::uint32_t total) {
+    stage_runner.run({{i, &runs, {.newer = total}}});
+    if (runs.thrown()) std::rethrow_exception(runs.thrown());
+    return !runner.interrupted() && runs.runs(Side::newer) > 0;
+  };
   for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
     try {
-      CheckedRuns runs(runner, runner, all, i, terms, plan);
+      CheckedRuns runs(all[i], terms);
       if (all[i].adds_runs && begun.empty()) plan.set_estimate(runner::EstimateKind::at_least);
-      if (!runs.begin()) continue;
+      if (!extend(i, runs, all[i].runs)) continue;
       plan.set_estimate(runner::EstimateKind::about);
       // For the progress estimate, assume that the later scenarios get as many runs as this one.
       for (std::size_t later = i; later < all.size(); ++later)
@@ -151,7 +157,7 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
     auto& [i, runs] = *begun.begin();
     try {
       if (const std::uint32_t max = runs.max_runs(all.size());
-          max == runs.outcome().runs || runs.extend_to(max))
+          max == runs.outcome().runs || extend(i, runs, max))
         completed[i] = baseline_of(runs, old, terms, scenarios);
     } catch (...) {
       completed[i].thrown = std::current_exception();

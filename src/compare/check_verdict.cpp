@@ -8,10 +8,12 @@
 
 #include "base/formatting.hpp"
 #include "base/units.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "compare/check_sides.hpp"
 #include "regression/decide.hpp"
 #include "regression/unpaired_test.hpp"
+#include "scenario/pattern.hpp"
 #include "verdict/uncertainty.hpp"
 
 namespace hearsay::compare {
@@ -27,6 +29,16 @@ std::optional<std::string> coarse_reads(const Scenario& scenario, const metrics:
   const bool is_by_choice = !scenario.clients.timed || scenario.clients.precision > *median / 10;
   if (!is_by_choice || now.programs.value().precision <= *median / 10) return std::nullopt;
   return verdict::why_unsure(scenario, now);
+}
+
+/// Returns why the older build has no results to compare with, or "" if it has.
+std::string why_nothing_to_compare(const CheckJob& work, const metrics::Outcome& now) {
+  if (!work.older) return work.why_alone;
+  const regression::Samples& before = work.before.value().samples;
+  const auto crashes = before.named.find(std::string(checks::kCrashes));
+  const bool never_starts = before.runs() >= work.runs && crashes != before.named.end() &&
+                            !std::ranges::contains(crashes->second, 0U) && std::ranges::max(before.sent) == 0;
+  return never_starts && now.messages.sent > 0 ? "it crashes at its start in every run" : "";
 }
 
 /// Adds to `check` the reasons why a regression cannot be ruled out, and the number of runs that would decide
@@ -77,12 +89,22 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
                             .against = work.against ? terms.against : terms.baseline,
                             .notes = work.notes,
                             .gaps = work.gaps,
-                            .is_against_build = work.against};
+                            .is_against_build = work.against,
+                            .warnings = work.warnings,
+                            .base_commit = work.against ? terms.base_commit : ""};
   check.result.evaluation = verdict::evaluate(work.scenario, check.result.outcome);
   check.reasons = check.result.evaluation.reasons;
   check.reasons.append_range(check.result.evaluation.unevaluated);
-  const regression::Samples& before = work.before->samples;
   const metrics::Outcome& now = check.result.outcome;
+  if (const std::string why = why_nothing_to_compare(work, now); !why.empty()) {
+    static const scenario::Pattern line_break(R"(\n *)");
+    check.is_alone = true;
+    check.verdict = std::min(check.result.evaluation.verdict, Verdict::inconclusive);
+    check.reasons.push_back("nothing was compared, since the older build cannot run: " +
+                            line_break.replaced(why, " "));
+    return check;
+  }
+  const regression::Samples& before = work.before->samples;
   if (const std::optional<std::string> external_traffic = verdict::interference(now)) {
     check.reasons.push_back(*external_traffic + ", so these runs are not checked; keep other clients away");
     return check;
@@ -92,10 +114,11 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
   const bool needs_all_metrics =
       now.runs >= work.runs && regression::needs_same_metrics(work.before->keys, work.keys);
   const std::size_t stops_before = work.stops_early ? work.runs : 0;
-  check.changes =
-      regression::compare(before, {work.scenario, now, check.result.evaluation},
-                          {error, work.before->keys, needs_all_metrics, is_cut_short, work.unchanged_nodes,
-                           new_in_suite, work.before->has_other_method, stops_before});
+  check.changes = regression::compare(
+      before, {work.scenario, now, check.result.evaluation},
+      {error, work.before->keys, needs_all_metrics, is_cut_short, work.unchanged_nodes, new_in_suite,
+       work.before->has_other_method, stops_before,
+       is_cut_short && work.older && work.adds_runs && before.runs() < regression::kFirstRuns});
   if (!work.against && std::ranges::any_of(check.changes, [&](const regression::Change& each) {
         return each.reason == regression::Reason::no_baseline_value && work.before->program != terms.program;
       }))

@@ -1,150 +1,105 @@
 #pragma once
 
+// The runs of one scenario in `check`, and the rule for how many it gets. They are made in stages. Each stage
+// depends only on the scenario's earlier results, so stages of different scenarios can run concurrently.
+
+#include <exception>
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "compare/check.hpp"
 
 namespace hearsay::compare {
 
-/// The findings that the baseline does not have, and that have outlasted a full recovery period. Each is
-/// named by `checks::stem_of`, its signature without the parts that follow-up runs add. Later runs need not
-/// wait in full for them.
-using LastingFindings = std::set<std::string>;
+enum class Side : std::uint8_t { older, newer };
 
-/// The runs of one scenario in `check`, including those of the older build if there is no baseline. `begin`
-/// and `extend_to` return false if they are interrupted; the runs completed so far are kept.
+/// The total number of runs that each side has after a stage.
+struct Stage {
+  std::uint32_t older = 0;
+  std::uint32_t newer = 0;
+
+  std::uint32_t of(Side side) const { return side == Side::older ? older : newer; }
+  friend bool operator==(const Stage&, const Stage&) = default;
+};
+
 class CheckedRuns {
  public:
-  /// `all` has the jobs of the whole command, and `plan`, the progress estimate, has one part for each.
-  /// `index` is this scenario's position in both.
-  CheckedRuns(runner::Runner& runner, runner::Runner& of_older, const std::vector<CheckJob>& all,
-              std::size_t index, const CheckTerms& terms, runner::WorkPlan& plan);
+  /// `terms` must outlive this object.
+  CheckedRuns(CheckJob work, const CheckTerms& terms);
 
-  /// Makes all planned runs (`CheckJob::runs`), which are also called the first runs.
-  bool begin();
+  // ---- The stages.
 
-  /// Makes only `runs` runs, for a first impression. They do not wait the full recovery period for the
-  /// findings in `lasting`.
-  void run_pilot(std::uint32_t runs, const LastingFindings& lasting);
+  /// Returns the first sample: one pair of two builds, two runs of a program against a baseline, and all runs
+  /// of built-in nodes.
+  Stage first_stage() const;
 
-  /// Makes a single run, which may reveal a crash. That run ends once it has cost as much as ten runs of the
-  /// older build.
-  void run_single(const LastingFindings& lasting);
+  /// Returns the stage that follows the runs so far, or nothing if `check`, their result, is final. The suite
+  /// has this many `scenarios`. `builds_differ` says whether a pair has disagreed in any of them.
+  std::optional<Stage> next_stage(const report::CheckResult& check, std::size_t scenarios,
+                                  bool builds_differ) const;
 
-  /// Whether the next runs use the full recovery period, and so equal those of `scenario_to_check` without
-  /// lasting findings.
-  bool waits_in_full() const { return lasting_.empty() && !has_shortened_runs(); }
-
-  /// Supplies runs of the newer side that were started in advance (see runs_ahead.hpp). They are used before
-  /// any new run starts.
-  void supply(std::vector<runner::Runs> runs) { supplied_ = std::move(runs); }
-
-  /// Adds runs of the older build that were started in advance.
-  void add_older(std::vector<runner::Runs> runs);
-
-  /// Makes the next stage (batch) of runs, so that the newer side has at least `min`. If
-  /// `older_may_fail_alike`, it runs the older build instead.
-  void run_next_stage(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min);
-
-  /// Makes this scenario complete its planned runs, even without any sign of a regression.
-  void suspect() { is_suspect_ = true; }
-
-  /// Brings the number of runs up to `runs`, but stops at a traffic storm: a run that is ended for sending 30
-  /// times as much as the old runs.
-  bool extend_to(std::uint32_t runs);
-
-  /// Returns the most runs that this scenario may get, if all `scenarios` share the budget equally. Runs in
-  /// real time are too slow to get more than the default.
+  /// Returns the most runs that this scenario may get, if all `scenarios` share the budget equally.
   std::uint32_t max_runs(std::size_t scenarios) const;
 
-  /// Returns the total runs of the newer side after the next stage, or 0 if `check` is final.
-  std::uint32_t next_stage(const report::CheckResult& check, std::size_t scenarios) const;
+  /// Whether all pairs agree: both builds have sent the same messages, and no metric of `check` is worse.
+  bool pairs_agree(const report::CheckResult& check) const;
 
   /// Whether `check` fails on a single occurrence, such as a crash, while the older build has too few runs to
   /// rule out the same failure.
   bool older_may_fail_alike(const report::CheckResult& check) const;
 
+  // ---- Adding runs. See stage_runner.hpp.
+
+  /// Returns the scenario for the next runs of a side, without its seed. That of the newer side has limits
+  /// that are derived from the old results.
+  scenario::Scenario scenario_of(Side side) const;
+
+  /// Adds the next run of a program. Returns false if the stage must end here: the run was interrupted, has
+  /// thrown, or was a traffic storm.
+  bool add(Side side, runner::Runs run);
+
+  /// Sets all runs of a side of built-in nodes.
+  void set_merged(Side side, metrics::Outcome all, Duration spent);
+  void set_error(std::exception_ptr thrown) { thrown_ = std::move(thrown); }
+  void set_old_results(baseline::BaselineEntry before);
+
+  /// Updates the old results after runs of the older build were added.
+  void note_older_runs();
+
+  // ---- The state.
+
   const CheckJob& work() const { return work_; }
-  bool has_both_sides() const { return now_.merged && work_.before; }
-  bool has_storm() const;
-  bool needs_first_runs() const { return outcome().runs < work_.runs && !has_storm(); }
+  std::uint32_t runs(Side side) const;
+  std::exception_ptr thrown() const { return thrown_; }
 
-  std::uint32_t older_runs() const { return older_.runs(); }
-  std::uint64_t older_work() const { return older_.merged.value().programs.value().work; }
-
-  /// Returns how many runs sent exactly the same messages as the older build's run with the same seed.
-  std::uint32_t equal_traces() const;
-
-  /// Whether the program sends several times as much as before, by any measure of its traffic. Its runs are
-  /// then correspondingly slower, probably in other scenarios too.
-  bool has_become_costly() const;
-
-  const LastingFindings& lasting() const { return lasting_; }
-  const metrics::Outcome& outcome() const { return now_.merged.value(); }
+  /// Whether there are runs to evaluate.
+  bool has_sample() const { return !thrown_ && now_ && (work_.before || work_.is_alone()); }
+  bool is_in_real_time() const { return (older_ && older_->lag) || (now_ && now_->lag); }
+  const metrics::Outcome& outcome() const { return now_.value(); }
   Duration spent() const { return spent_; }
 
  private:
-  struct CompletedRuns {
-    std::optional<metrics::Outcome> merged = {};
-    /// The digest of each run's messages. Only for programs.
-    std::vector<std::optional<Digest>> traces = {};
-
-    std::uint32_t runs() const { return merged ? merged->runs : 0; }
-  };
-
-  struct Side {
-    scenario::Scenario scenario;
-    CompletedRuns* completed;
-  };
-
+  bool has_storm() const;
   bool is_missing_metric(const report::CheckResult& check) const;
-  std::uint32_t older_runs_of_equal_cost(std::uint32_t runs) const;
-  void run_older(std::uint32_t runs);
-  void note_older_runs();
-  void run_programs(std::uint32_t runs);
-  void run_in_turns(const std::vector<Side>& sides, std::uint32_t runs);
-  void run_newer(std::uint32_t runs);
-  void run_with_limits(std::uint32_t runs, const LastingFindings& lasting);
-  bool add_run(CompletedRuns& completed, runner::Runs run);
-  bool has_shortened_runs() const;
-  void note_lasting_findings();
+  Stage stage_with(std::uint32_t runs) const;
+  void take_error(Side side, const std::exception_ptr& thrown);
+  void note_lasting_findings(const metrics::Outcome& run);
 
-  runner::Runner& runner_;
-  runner::Runner& of_older_;
   CheckJob work_;
-  std::string title_;  // The scenario's name in the progress line.
-  const CheckTerms& terms_;
-  runner::WorkPlan& plan_;
-  std::size_t part_;
-  CompletedRuns now_;
-  CompletedRuns older_;
-  bool is_suspect_ = false;
-  std::optional<std::uint64_t> budget_;  // The work limit of each newer run. Set by `run_single`.
-  std::vector<runner::Runs> supplied_;
+  const CheckTerms* terms_;
+  std::optional<metrics::Outcome> older_;
+  std::optional<metrics::Outcome> now_;
+  std::exception_ptr thrown_;
   Duration spent_ = 0;
-  LastingFindings lasting_;  // The lasting findings that this scenario's runs have shown.
-  // During `run_pilot`: the lasting findings of other scenarios, used in place of `lasting_`.
-  const LastingFindings* borrowed_ = nullptr;
+  // The outlines of the older runs, by their number. They are dropped once a pair has sent different
+  // messages.
+  std::vector<std::optional<metrics::MessageOutline>> outlines_;
+  bool sends_the_same_ = true;
+  // The findings, by `checks::stem_of`, that the old runs do not have, and that have outlasted a full
+  // recovery period. Later runs wait less for them.
+  std::set<std::string> lasting_;
 };
-
-/// Returns the scenario for the newer side, with two limits derived from the old results: the traffic at
-/// which a run is ended as a storm, and a shorter recovery period for the findings in `lasting`.
-scenario::Scenario scenario_to_check(const CheckJob& work, const LastingFindings& lasting);
-
-/// Returns a job's title for the progress line, such as "loss (3 of 18)".
-std::string title_of_job(const std::vector<CheckJob>& all, std::size_t index);
-
-/// Returns the number of pilot runs, which give a first impression of whether a program has regressed.
-std::uint32_t pilot_runs(const CheckJob& work);
-
-/// Registers each scenario's initial runs in the progress plan.
-void expect_first_runs(const std::vector<CheckJob>& all, runner::WorkPlan& plan);
-
-/// Whether more runs may still reveal a regression, or hit a fault that has not hit yet.
-bool looks_worse(const report::CheckResult& check);
 
 }  // namespace hearsay::compare

@@ -81,7 +81,7 @@ void Execution::start(Duration idle) try {
       client.forms() > now())
     stepper_.step_until(client.forms());
   if (!stepper_.is_running()) return;
-  if (client.forms() > now()) throw CannotRun(client.why_not_formed());
+  if (client.forms() > now()) throw ClusterDoesNotStart(client.why_not_formed());
   world_.history().add(history::PhaseChange{now(), history::Phase::idle});
   if (world_.cluster().is_virtual() || scenario_.run.age) stepper_.idle_until(now() + idle);
   if (stepper_.is_running()) world_.begin();

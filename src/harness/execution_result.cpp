@@ -62,6 +62,7 @@ ExecutionResult execute(const scenario::Scenario& scenario, engine::Observer& ob
       explained +=
           "\nIf it must change files outside of {dir}, name their folder in [nodes]: shared = [\"PATH\"]";
     if (explained == error.what()) throw;
+    if (dynamic_cast<const ClusterDoesNotStart*>(&error) != nullptr) throw ClusterDoesNotStart(explained);
     throw CannotRun(explained);
   }
 }

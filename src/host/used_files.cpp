@@ -269,14 +269,12 @@ void refuse_changed_build() {
                     "belongs to one build. Start again once the build is done");
 }
 
-BuildFiles files_found_during(const std::function<void()>& work) {
+std::set<std::string> files_found_during(const std::function<void()>& work) {
   used_files().take_found();
   used_files().notes_all = true;
   work();
   used_files().notes_all = false;
-  BuildFiles all;
-  for (const std::string& name : used_files().take_found()) all.emplace(name, hash_in_build(name));
-  return all;
+  return used_files().take_found();
 }
 
 bool notes_all_files() { return used_files().notes_all; }

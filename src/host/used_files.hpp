@@ -12,6 +12,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <set>
 #include <string>
 
 #include "base/build_files.hpp"
@@ -29,17 +30,18 @@ BuildFiles build_so_far();
 /// Throws `CannotRun` if the content of a recorded file has changed since its first use.
 void refuse_changed_build();
 
-/// Runs `work`, and returns everything that nodes have observed of the real file system meanwhile, by
-/// absolute path. Unlike `build_so_far`, this includes system files, every missing file and listed directory,
-/// and paths that were only passed to `stat`. Call `watch_build` first, and have no other run in progress.
-/// `notes_all_files` returns true while `work` runs.
-BuildFiles files_found_during(const std::function<void()>& work);
+/// Runs `work`, and returns everything that nodes have observed of the real file system meanwhile, as
+/// names of `BuildFiles`. Unlike `build_so_far`, this includes system files, every missing file and listed
+/// directory, and paths that were only passed to `stat` or `access`. Call `watch_build` first, and have no
+/// other run in progress. `notes_all_files` returns true while `work` runs.
+std::set<std::string> files_found_during(const std::function<void()>& work);
 bool notes_all_files();
 
 /// Records the executable of a server process that binds a port. Call this while `notes_all_files` is true.
 void note_server(const NodeDirectory& directory, pid_t process);
 
-/// Records that a node calls `stat` on the absolute path `seen`. Call this while `notes_all_files` is true.
+/// Records that a node calls `stat` or `access` on the absolute path `seen`. Call this while
+/// `notes_all_files` is true.
 void note_status_call(const NodeDirectory& directory, const std::filesystem::path& seen);
 
 /// Whether `path` is in a system directory, which the package manager or the kernel owns.

@@ -206,6 +206,7 @@ void merge(Outcome& into, Outcome&& next) {
   } else {
     into.trace_digest.reset();
   }
+  into.outline.reset();
   into.learned_digest = fold(into.learned_digest, next.learned_digest);
   into.lag = worst(into.lag, next.lag);
   if (into.clock && next.clock)

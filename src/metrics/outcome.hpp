@@ -13,6 +13,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "base/write.hpp"
+#include "metrics/message_outline.hpp"
 #include "metrics/program_result.hpp"
 
 namespace hearsay::metrics {
@@ -286,6 +287,9 @@ struct Outcome {
   MissingAfterRestart restarted = {};
   /// Only set for a live run whose clock pauses while the real machine is too busy.
   std::optional<ClockWait> clock = {};
+
+  /// Only set for a single run of programs in virtual time that `check` has made. Stores do not keep it.
+  std::optional<MessageOutline> outline = {};
 
   Duration waited() const { return clock ? clock->waited : 0; }
 };

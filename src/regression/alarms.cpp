@@ -85,7 +85,7 @@ class Alarms {
       metric->of_check = evaluated_finding.spec;
       if (evaluated_finding.status > checks::FindingStatus::known) continue;
       const bool is_new = checks::entry_for(finding, earlier).empty();
-      if (is_new && needs_no_statistics(finding))
+      if (is_new && needs_no_statistics(finding) && !terms_.has_few_old_runs)
         metric->alarm = Reason::new_bug;
       else if (is_new && !metric->gap && !metric->alarm)
         metric->alarm =

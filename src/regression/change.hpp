@@ -98,6 +98,7 @@ enum class Strength : std::uint8_t {
 struct TestStatistics {
   Strength loss = Strength::none;
   Strength gain = Strength::none;
+  double score = 1;          ///< For a program, the smallest p-value of a loss: see unpaired_test.hpp.
   bool is_outsized = false;  ///< Whether the mean, or the worst runs, are several times worse than before.
   /// The estimated runs needed to decide a loss that is not yet significant.
   std::uint64_t runs_to_decide = 0;

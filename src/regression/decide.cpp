@@ -1,6 +1,7 @@
 #include "regression/decide.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <ranges>
 #include <tuple>
@@ -8,6 +9,7 @@
 #include "base/check.hpp"
 #include "base/secret_mask.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"
 #include "regression/differences.hpp"
@@ -39,6 +41,27 @@ Samples with_masked_signatures(Samples stored, const metrics::Outcome& now) {
     if (const std::string signature = checks::signature_of(finding); signature.contains(SecretMask::kStars)) {
       rename(stored.signatures, signature);
       rename(stored.findings, signature);
+    }
+  return stored;
+}
+
+/// A crash has a stack frame in its signature only if a replay of its run has crashed, too. So a signature
+/// without a frame may be the same crash as any with one. This moves such old runs to the new signature.
+Samples with_matching_frames(Samples stored, const metrics::Outcome& now) {
+  if (!now.programs || !stored.findings) return stored;
+  const std::map<std::string, Samples::PerRun> old_rows = *stored.findings;
+  std::set<std::string> current;
+  for (const metrics::Finding& finding : now.programs->findings)
+    current.insert(checks::signature_of(finding));
+  for (const metrics::Finding& finding : now.programs->findings)
+    for (const auto& [signature, row] : old_rows) {
+      const std::string own = checks::signature_of(finding);
+      const bool may_be_same = finding.frame ? signature == checks::stem_of(finding)
+                                             : signature.starts_with(own + std::string(checks::kBeforeFrame));
+      if (finding.metric != checks::kCrashes || !may_be_same) continue;
+      Samples::PerRun& merged = stored.findings->try_emplace(own, row).first->second;
+      std::ranges::transform(merged, row, merged.begin(), std::bit_or());
+      if (!current.contains(signature)) stored.findings->erase(signature);
     }
   return stored;
 }
@@ -271,7 +294,7 @@ Change change_of(const TestedMetric& weighed, Range range, const ComparisonTerms
 }  // namespace
 
 std::vector<Change> compare(const Samples& stored, const NewRuns& now, const ComparisonTerms& terms) {
-  const Samples before = with_masked_signatures(stored, now.outcome);
+  const Samples before = with_matching_frames(with_masked_signatures(stored, now.outcome), now.outcome);
   const NodeKind nodes = !now.outcome.programs                            ? NodeKind::built_in
                          : scenario::has_background_traffic(now.scenario) ? NodeKind::servers
                                                                           : NodeKind::programs;

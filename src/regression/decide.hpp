@@ -37,6 +37,8 @@ struct ComparisonTerms {
   /// The planned number of runs, if the comparison may stop with fewer when nothing looks worse. Otherwise 0.
   /// See `UnpairedTest`.
   std::size_t stops_before = 0;
+  /// Whether the old runs are too few to show that a crash is new, and no more of them will follow.
+  bool has_few_old_runs = false;
 };
 
 /// Returns one change for each metric of either side.

@@ -201,9 +201,9 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
   const RunValues before = measured(metric.old_runs);
   const RunValues now = measured(metric.new_runs);
   if (!is_no_worse && exceeds_margin(metric, before, now)) {
-    const double score = score_of(before, now, margin);
-    statistics.loss = loss_in(score, before, now, margin);
-    statistics.runs_to_prove = runs_to_prove(score, {before.size(), now.size()});
+    statistics.score = score_of(before, now, margin);
+    statistics.loss = loss_in(statistics.score, before, now, margin);
+    statistics.runs_to_prove = runs_to_prove(statistics.score, {before.size(), now.size()});
   }
   if (metric.is_traffic() && statistics.loss > Strength::hint)
     statistics.loss = std::min(statistics.loss, growth_of_mean(before, now));

@@ -69,10 +69,6 @@ class UnpairedTest {
   double base_hint_limit_;
 };
 
-/// Returns the runs per build with which a comparison of two builds begins. `first` is the scenario's planned
-/// number of runs (`run.first_runs`).
-inline std::uint32_t few_runs(std::uint32_t first) { return std::min(first, std::max(first / 3, 2U)); }
-
 /// Returns the total runs of the next stage, for a scenario that still hints at a regression after `runs`.
 inline std::uint32_t runs_after_hint(std::uint32_t runs) { return runs + std::max(runs / 2, 1U); }
 

@@ -52,14 +52,18 @@ class ConclusionBuilder {
   bool has_bug_ = false;
 };
 
-/// If the verdict is a pass, adds a note that a regression may have gone undetected if it affects less than
-/// `visible_share` of the runs.
-void add_sensitivity_note(double visible_share, Conclusion& conclusion) {
-  if (conclusion.verdict == Verdict::pass && visible_share > 0)
-    conclusion.notes.push_back(
-        {Level::not_checked,
-         fmt::format("with this number of runs, a regression that shows in fewer than {}% of runs can pass",
-                     std::ceil(100 * visible_share))});
+/// If the verdict is a pass, adds a note on the smallest share of seeds that a regression must affect to be
+/// found. `shares` has that of each scenario, or 0 if it is unknown.
+void add_sensitivity_note(std::vector<double> shares, Conclusion& conclusion) {
+  std::erase(shares, 0);
+  if (conclusion.verdict != Verdict::pass || shares.empty()) return;
+  const double min = std::ceil(100 * std::ranges::min(shares));
+  const double max = std::ceil(100 * std::ranges::max(shares));
+  conclusion.notes.push_back(
+      {Level::not_checked,
+       fmt::format(
+           "these runs find a regression that shows with at least {}% of all seeds{}; a rarer one can pass",
+           min, min == max ? "" : fmt::format(", or {}% in the scenario with the fewest runs", max))});
 }
 
 /// Whether the runs of servers were too short to measure the traffic after the load. With `--gate`, a
@@ -139,10 +143,19 @@ Conclusion conclude(const CheckResults& checks) {
   ConclusionBuilder all;
   for (const CheckResult& check : checks.all)
     all.add(check.result.scenario.name, check.result, check.verdict, notes_of(check, checks.is_update));
-  Conclusion conclusion = all.finish(checks.missing, counts_in_words(checks));
-  if (!checks.all.empty())
-    add_sensitivity_note(std::ranges::max_element(checks.all, {}, &CheckResult::visible_share)->visible_share,
-                         conclusion);
+  Notes whole;
+  for (const std::string& warning : checks.warnings)
+    whole.push_back({.level = Level::warning, .text = warning, .priority = 100});
+  Conclusion conclusion = all.finish(checks.missing, counts_in_words(checks), std::move(whole));
+  std::vector<double> shares;
+  for (const CheckResult& check : checks.all)
+    if (!check.pairs_agree) shares.push_back(check.visible_share);
+  add_sensitivity_note(std::move(shares), conclusion);
+  if (conclusion.verdict == Verdict::pass && !checks.all.empty() &&
+      std::ranges::all_of(checks.all, &CheckResult::pairs_agree))
+    conclusion.notes.push_back(
+        {Level::not_checked,
+         "a change in code that these runs did not reach can pass; --repeat runs more seeds"});
   return conclusion;
 }
 
@@ -165,7 +178,7 @@ Conclusion conclude(const ComparisonResult& comparison) {
   if ((!comparison.advice.empty() || comparison.is_interrupted) && conclusion.verdict == Verdict::pass)
     conclusion.verdict = Verdict::inconclusive;
   if (!comparison.has_gate) conclusion.verdict.reset();
-  add_sensitivity_note(comparison.visible_share, conclusion);
+  add_sensitivity_note({comparison.visible_share}, conclusion);
   return conclusion;
 }
 

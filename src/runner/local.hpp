@@ -31,6 +31,7 @@ class LocalRunner final : public Runner {
   bool is_out_of_time() override;
   double share_of_time() override;
   Listener& listener() override { return listener_; }
+  std::uint32_t workers() override { return threads_; }
 
  private:
   Run guarded(Run run);

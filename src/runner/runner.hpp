@@ -80,6 +80,29 @@ class Runner {
 
   /// Returns the listener that receives notices about runs.
   virtual Listener& listener() { return nobody(); }
+
+  /// Returns the most runs that can be in progress concurrently.
+  virtual std::uint32_t workers() { return 1; }
+};
+
+/// A base class for runners that change some calls, and pass the others on.
+class ForwardingRunner : public Runner {
+ public:
+  explicit ForwardingRunner(Runner& next) : next_(next) {}
+
+  Runs run(const Job& job, RunWatcher& watch) override { return next_.run(job, watch); }
+  void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
+                const OutcomeCallback& keep, RowWatch& watch) override {
+    next_.run_grid(rows, runs, keep, watch);
+  }
+  bool interrupted() override { return next_.interrupted(); }
+  bool is_out_of_time() override { return next_.is_out_of_time(); }
+  double share_of_time() override { return next_.share_of_time(); }
+  Listener& listener() override { return next_.listener(); }
+  std::uint32_t workers() override { return next_.workers(); }
+
+ protected:
+  Runner& next_;
 };
 
 /// Returns the outcome of a completed run, or null if the run was interrupted or threw `CannotRun`. Rethrows

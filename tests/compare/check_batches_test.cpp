@@ -13,9 +13,12 @@ class TwoBatches final : public runner::Runner {
   runner::Runs run(const runner::Job&, runner::RunWatcher&) override { return {}; }
   void run_grid(const std::vector<const scenario::Scenario*>&, std::uint32_t, const runner::OutcomeCallback&,
                 runner::RowWatch&) override {}
-  void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::RunsCallback&,
+  void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::RunsCallback& take,
                 runner::RunWatcher&) override {
-    for (const scenario::Scenario& each : scenarios) seeds.push_back(each.seed);
+    for (std::size_t i = 0; i < scenarios.size(); ++i) {
+      seeds.push_back(scenarios[i].seed);
+      take(i, {outcome_with(scenarios[i]), nullptr});
+    }
     ++batches;
   }
   bool interrupted() override { return batches == 2; }

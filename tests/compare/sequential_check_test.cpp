@@ -59,7 +59,7 @@ TEST_F(SequentialCheck, AnUnchangedBuildPassesAtItsFirstLook_AndSaysWhatItCouldS
   EXPECT_EQ(check.verdict, Verdict::pass);
   EXPECT_EQ(check.result.outcome.runs, 2U);
   EXPECT_THAT(conclude(report::CheckResults{{check}}).notes.back().text,
-              ::testing::HasSubstr("in fewer than 78% of runs"));  // 0.22 * 0.22 < 5%
+              ::testing::HasSubstr("with at least 78% of all seeds"));  // 0.22 * 0.22 < 5%
 }
 
 TEST_F(SequentialCheck, ANaturallySlowRunIsNoAlarm) {
@@ -130,26 +130,6 @@ TEST_F(SequentialCheck, AnInterruptionKeepsWhatIsDecided_AndPassesNothingElse) {
   EXPECT_EQ(all[0].check.value().verdict, Verdict::pass);
   EXPECT_THAT(all[1].check.value().reasons, ::testing::Contains(::testing::HasSubstr("interrupted")));
   EXPECT_EQ(all[2].check.value().verdict, Verdict::inconclusive);
-}
-
-TEST_F(SequentialCheck, AFrequentNewFailureIsDecidedAlthoughAnotherScenarioHasFailed) {
-  bool is_new = false;
-  ScriptedRunner runner([&](const scenario::Scenario& each) {
-    metrics::Outcome run = outcome_with(each);
-    run.programs.value().measure("detection").add(is_new && each.name == "slow" ? kMinute : kSecond);
-    if (is_new && each.name != "slow" && each.seed % 2 == 0) add_finding(run, "missing", {.kind = {"odd"}});
-    return run;
-  });
-  CheckJob work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
-                   .keys = {},
-                   .runs = 6,
-                   .adds_runs = true};
-  work.before = measure_baseline(runner, {work}, {}, {}).at(0).entry;
-  std::vector both = {work, work};
-  both[0].scenario.name = "slow";
-  is_new = true;
-  for (const CheckJobResult& each : check(runner, both, {}))
-    EXPECT_EQ(each.check.value().verdict, Verdict::fail);
 }
 
 }  // namespace

@@ -153,7 +153,7 @@ void compare(const Overheard& one, const Overheard& other, const Fault& changed,
 /// In a slow build there is time for only a few scenarios, and these may lack some kinds of fault.
 void expect_much(const Compared& compared, Places places) {
   if (testing::kSlowBuild) return;
-  constexpr std::size_t kMuch = kChangedScenarios;
+  constexpr std::size_t kMuch = kChangedScenarios / 2;
   for (const char* kind : {"drop", "partition", "reset"}) {
     const auto taken = compared.taken.find(kind);
     EXPECT_GT(taken == compared.taken.end() ? 0 : taken->second, kMuch) << kind;

@@ -114,7 +114,8 @@ auto parts(const std::optional<metrics::ProgramResult>& programs) {
 void expect_same(const StoredRow& a, const StoredRow& b) {
   const auto& [world, seed, runs, nodes, duration, interrupted, unit, sequential, versions, foreign, meddled,
                near_windows, messages, phases, faults, recovery, served, programs, facts, trace_digest,
-               learned_digest, lag, restarted, clock] = a.outcome;
+               learned_digest, lag, restarted, clock, outline] = a.outcome;
+  EXPECT_FALSE(outline);
   EXPECT_EQ(restarted.named.size(), b.outcome.restarted.named.size());
   EXPECT_TRUE(foreign.empty() && meddled == 0 && near_windows.sent == 0);
   EXPECT_EQ(std::tie(world, seed, runs, nodes, duration, interrupted, unit, sequential, trace_digest,

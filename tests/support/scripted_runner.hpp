@@ -43,7 +43,10 @@ class ScriptedRunner final : public runner::Runner {
     return static_cast<double>(started.size()) / static_cast<double>(runs_in_time);
   }
 
+  std::uint32_t workers() override { return concurrent_runs; }
+
   std::vector<scenario::Scenario> started;
+  std::uint32_t concurrent_runs = 1;  ///< What `workers` returns. The runs are still made one by one.
   std::size_t interrupt_after = std::numeric_limits<std::size_t>::max();  ///< runs
   std::size_t runs_in_time = std::numeric_limits<std::size_t>::max();
 

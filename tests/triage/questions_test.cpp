@@ -141,10 +141,11 @@ TEST(AskingWhatGotWorse, RunsTheOlderProgramFirstAndGoesOnAfterAnError) {
   EXPECT_EQ(checked[0].check.value().verdict, verdict::Verdict::fail);
   EXPECT_THROW(std::rethrow_exception(checked[1].thrown), CannotRun);
   EXPECT_NE(checked[2].check.value().verdict, verdict::Verdict::fail);
-  for (std::size_t i = 0; i < 100; ++i) {
-    EXPECT_EQ(runner.started[i].programs.command, i < 50 ? "./older" : "./node");
-    EXPECT_EQ(runner.started[i].seed, runner.started[0].seed + i % 50);
-  }
+  EXPECT_EQ(runner.started.at(0).programs.command, "./older");
+  EXPECT_EQ(runner.started.at(1).programs.command, "./node");
+  EXPECT_EQ(runner.started.at(1).seed, runner.started.at(0).seed);
+  EXPECT_EQ(checked[2].check.value().result.outcome.runs, 50U)
+      << "a fixed number of runs, despite the regression";
 }
 
 }  // namespace

@@ -96,7 +96,7 @@ struct Design {
   std::size_t first;
   std::size_t most;
   std::size_t scenarios = 1;
-  bool stops_early = false;  ///< It compares two builds whose traces always differ.
+  bool stops_early = false;  ///< It compares two builds whose pairs never agree.
 };
 
 constexpr Design kFullBaseline = {"baseline 200", regression::kMaxRuns, regression::kFirstRuns,
@@ -127,18 +127,17 @@ Drawn draw_check(const Pool& old_pool, const Pool& new_pool, const Design& desig
   const auto after = [&](std::size_t runs) {
     return std::min(
         design.stops_early ? regression::runs_after_hint(static_cast<std::uint32_t>(runs)) : 2 * runs,
-        design.most);
+        runs < design.first ? design.first : design.most);
   };
-  for (std::size_t runs = design.stops_early ? regression::few_runs(static_cast<std::uint32_t>(design.first))
-                                             : design.first;
-       ; runs = after(runs)) {
-    const std::size_t wanted = design.baseline == 0 ? std::max(runs, design.first) : design.baseline;
+  for (std::size_t runs = design.stops_early ? 1 : design.first;; runs = after(runs)) {
+    const std::size_t wanted = design.baseline == 0 ? runs : design.baseline;
     if (before.runs() != wanted)
       before = figures_of_picks(old_pool, std::span(old_runs).first(wanted), nullptr);
     const auto all = regression::compare_samples(
         before, figures_of_picks(new_pool, std::span(new_runs).first(runs), &before), error,
         design.stops_early ? design.first : 0);
     if (std::ranges::any_of(all, &regression::Change::is_worse)) return {Verdict::fail, runs};
+    if (runs < design.first) continue;
     if (runs == design.most || std::ranges::none_of(all, &regression::Change::wants_more_runs))
       return {
           std::ranges::any_of(all, &regression::Change::is_undecided) ? Verdict::inconclusive : Verdict::pass,

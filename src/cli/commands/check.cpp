@@ -17,6 +17,7 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/notices.hpp"
+#include "cli/input/older_checkout.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
@@ -165,14 +166,13 @@ void print_heading_of_check(const std::vector<CheckJob>& all, const CheckOptions
   for (const CheckJob& work : all)
     options.outputs.say_line(fmt::format(
         "{}, {}, {} {}", report::heading_of(work.scenario),
-        !work.adds_runs ? format_count(work.runs, "run")
-        : options.update
-            ? fmt::format("{} to {} runs", regression::kFirstRuns, regression::kMaxRuns)
-            : fmt::format("{} or more runs", work.stops_early ? regression::few_runs(work.runs) : work.runs),
+        !work.adds_runs  ? format_count(work.runs, "run")
+        : options.update ? fmt::format("{} to {} runs", regression::kFirstRuns, regression::kMaxRuns)
+                         : fmt::format("{} or more runs", work.stops_early ? 1 : work.runs),
         options.update ? "into" : "against", work.against ? options.against : options.baseline));
 }
 
-int check(const CheckOptions& options) {
+int check(CheckOptions& options) {
   if (options.fills_cache && !options.baseline.empty())
     throw InputError("--update takes either --baseline or --against");
   std::vector<CheckJob> all = jobs_of(options.suite(), options.overrides, options);
@@ -183,6 +183,11 @@ int check(const CheckOptions& options) {
   for (const std::string& file : files)
     if (std::filesystem::equivalent(file, options.baseline, error))
       throw InputError(options.baseline + ": is a scenario file; give --baseline another file");
+  if (std::filesystem::is_directory(options.against, error)) {
+    const BaseCommit commit = commit_of(options.against);
+    options.base_commit = commit.hash;
+    options.base_subdirectory = commit.subdirectory;
+  }
   const std::vector<CheckJob> others =
       options.against.empty() ? std::vector<CheckJob>() : work_against(all, options);
   if (options.update) {

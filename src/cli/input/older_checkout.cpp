@@ -4,21 +4,25 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <ranges>
 #include <set>
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/started_program.hpp"
+#include "harness/images/tool.hpp"
 #include "host/node_directory.hpp"
 #include "host/used_files.hpp"
 #include "runner/load.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/key_role.hpp"
+#include "scenario/keys.hpp"
 #include "scenario/load.hpp"
 #include "scenario/reader.hpp"
 #include "scenario/secrets.hpp"
@@ -28,6 +32,19 @@ namespace hearsay::cli {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// Whether a key, such as "nodes.write.http", describes the program. The keys of checks, such as `forbid`, do
+/// not.
+bool describes_program(const std::string& key) {
+  const auto is_key = [&key](const Parameter& each) {
+    return (key + '.').starts_with(fmt::format("nodes.{}.", each.name));
+  };
+  return scenario::is_of_program(key) && std::ranges::none_of(known_with_servers().keys_of_checks, is_key);
+}
+
+fs::path counterpart_in(const std::string& directory, const fs::path& file) {
+  return fs::path(directory) / fs::proximate(file);
+}
 
 /// Replaces the keys in `tree` that describe the program with their older values. `tree` is the whole
 /// scenario, merged from its files. `older` and `newer` are one of those files, as each checkout has it. A
@@ -42,10 +59,7 @@ void take_program(const scenario::Table& older, const scenario::Table& newer, sc
   for (const scenario::Table* table : {&older, &newer})
     for (const scenario::Member& each : table->members) keys.insert(each.key);
   for (const std::string& key : keys) {
-    const bool affects_verdict =
-        section == "nodes." &&
-        std::ranges::contains(known_with_servers().keys_of_checks, key, &Parameter::name);
-    const bool is_of_program = scenario::is_of_program(section + key) && !affects_verdict;
+    const bool is_of_program = describes_program(section + key);
     if (is_of_program && text_in(tree, key) == text_in(newer, key)) {
       tree.erase(key);
       if (const scenario::Member* const member = older.find(key)) tree.put(*member);
@@ -106,7 +120,7 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
   if (checkout == fs::current_path())
     throw InputError(
         fmt::format("--against {}: is the current folder; give another checkout", printable(directory)));
-  const auto counterpart = [&](const fs::path& file) { return fs::path(directory) / fs::proximate(file); };
+  const auto counterpart = [&](const fs::path& file) { return counterpart_in(directory, file); };
   const auto file = std::ranges::find_if(newer.files, [&](const std::string& each) {
     return is_file(counterpart(each)) && !fs::equivalent(counterpart(each), each);
   });
@@ -118,9 +132,13 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
       };
       scenario::Table tree = tree_of(newer.file);
       take_program(tree_of(counterpart(*file)), tree_of(fs::proximate(*file)), tree);
-      older.scenario = scenario::read_tree(std::move(tree), newer.file, known_with_servers(), settings);
+      try {
+        older.scenario = scenario::read_tree(std::move(tree), newer.file, known_with_servers(), settings);
+        runner::validate(older.scenario);
+      } catch (const InputError& error) {
+        return {newer, true, error.what()};
+      }
       older.scenario.name = newer.name;
-      runner::validate(older.scenario);
       if (!older.scenario.missing_secrets.empty()) throw InputError(older.scenario.missing_secrets);
       scenario::register_secrets_of(older.scenario);
     }
@@ -165,6 +183,60 @@ void check_uses_own_build(const std::string& checkout, const BuildFiles& found) 
                                 "checkout, and name it by a relative path, or by {{here}}",
                                 file.string(), checkout)));
   refuse_installed_copies(tops, unmatched_files);
+}
+
+bool is_missing_build(const std::string& checkout, const BuildFiles& found) {
+  const TwoCheckouts tops = tops_of_checkouts(checkout);
+  return std::ranges::any_of(found | std::views::keys, [&tops](const std::string& name) {
+    const fs::path file = name.substr(name.starts_with('?') ? 1 : 0);
+    std::error_code error;
+    return host::is_within(file, tops.older) && !fs::exists(file, error) &&
+           fs::exists(tops.newer / file.lexically_relative(tops.older), error);
+  });
+}
+
+std::vector<std::string> changed_test_keys(const scenario::Scenario& newer,
+                                           const std::string& directory) try {
+  if (newer.files.empty() || !is_file(counterpart_in(directory, newer.file))) return {};
+  const auto keys_in = [](const fs::path& file) {
+    return scenario::keys_of(scenario::load(file, known_with_servers()).tree);
+  };
+  std::map<std::string, std::string> differing;
+  std::ranges::set_symmetric_difference(keys_in(counterpart_in(directory, newer.file)), keys_in(newer.file),
+                                        std::inserter(differing, differing.end()));
+  std::vector<std::string> changed;
+  for (const std::string& key : differing | std::views::keys)
+    if (!describes_program(key) || scenario::role_of(key) == scenario::KeyRole::scale) changed.push_back(key);
+  return changed;
+} catch (const InputError&) {
+  return {"its syntax"};
+}
+
+std::vector<std::string> deleted_scenarios(const std::vector<std::string>& paths, bool is_recursive,
+                                           const std::string& directory) {
+  std::set<std::string> deleted;
+  for (const std::string& path : paths) {
+    const fs::path older = counterpart_in(directory, path);
+    std::error_code error;
+    for (fs::recursive_directory_iterator each(older, error); each != end(each); each.increment(error)) {
+      const bool is_hidden = each->path().filename().native().starts_with('.');
+      if (!is_recursive || is_hidden) each.disable_recursion_pending();
+      const fs::path own = (path / each->path().lexically_relative(older)).lexically_normal();
+      if (!is_hidden && own.extension() == ".toml" && !fs::exists(own, error)) deleted.insert(own);
+    }
+  }
+  return {deleted.begin(), deleted.end()};
+}
+
+BaseCommit commit_of(const std::string& directory) {
+  const fs::path checkout = fs::canonical(directory);
+  const fs::path top = top_of_repository(checkout);
+  if (top == top_of_repository(fs::current_path())) return {};
+  // In a CI job, the checkout often belongs to another user.
+  const images::ToolResult git =
+      images::run_tool({"git", "-c", "safe.directory=*", "-C", top, "rev-parse", "HEAD"});
+  if (!git.has_succeeded) return {};
+  return {std::string(trimmed(git.output)), top == checkout ? "" : checkout.lexically_relative(top).string()};
 }
 
 }  // namespace hearsay::cli

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "base/text.hpp"
@@ -83,6 +84,21 @@ CheckOptions only_undecided(CheckOptions options, const report::CheckResults& ch
   return options;
 }
 
+/// A CI job has its base in a temporary directory, which it names by an absolute path. The steps then make a
+/// new checkout of the same commit.
+std::vector<report::NextStep> steps_to_reproduce(CheckOptions options) {
+  if (options.base_commit.empty() || !options.against.starts_with('/'))
+    return {{"Reproduce", command_of(options)}};
+  const std::filesystem::path inside = options.base_subdirectory;
+  std::filesystem::path top = "..";
+  for (auto depth = std::ranges::distance(inside); depth > 0; --depth) top /= "..";
+  top /= "base-" + options.base_commit.substr(0, 8);
+  options.against = inside.empty() ? top : top / inside;
+  return {{"Get base", fmt::format("git worktree add --detach {} {}", top.string(), options.base_commit),
+           "Then build your program there, too."},
+          {"Reproduce", command_of(options)}};
+}
+
 }  // namespace
 
 std::string command_of(const CheckOptions& options, std::uint64_t runs) {
@@ -120,7 +136,7 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
         to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, regression::kMaxRuns});
   }
   std::vector<report::NextStep> steps;
-  if (conclusion.verdict != verdict::Verdict::pass) steps.push_back({"Reproduce", command_of(options)});
+  if (conclusion.verdict != verdict::Verdict::pass) steps = steps_to_reproduce(options);
   const CheckOptions undecided = only_undecided(options, checks);
   if (advised > 0 && conclusion.verdict != verdict::Verdict::fail)
     steps.push_back(

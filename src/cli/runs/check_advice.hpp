@@ -20,6 +20,7 @@ struct CheckOptions : compare::CheckTerms, SuiteOptions {
   /// Set instead of `update` if --update is combined with --against. The older build's runs then go to an
   /// on-disk cache, and no baseline file is written.
   bool fills_cache = false;
+  std::string base_subdirectory;  ///< The path of --against within its Git repository, or "".
   std::optional<std::uint32_t> repeat;
   std::optional<Duration> time;
   std::uint32_t jobs = runner::processors();

@@ -9,10 +9,13 @@
 
 #include "base/formatting.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "checks/kinds.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/input/older_checkout.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/annotate.hpp"
+#include "cli/runs/hang_runner.hpp"
 #include "cli/runs/older_runner.hpp"
 #include "host/used_files.hpp"
 #include "report/notes_text.hpp"
@@ -76,11 +79,16 @@ int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
   const runner::Stopwatch stopwatch;
   host::watch_build();
   runner::LocalRunner local(options.jobs, progress_line(options.quiet), host::refuse_changed_build);
-  OlderRunner of_older(local);
+  HangRunner of_newer(local);
+  OlderRunner of_older(of_newer);
   std::vector<compare::CheckJobResult> checked =
-      compare::check(local, all, options, progress_line(options.quiet), &of_older);
+      compare::check(of_newer, all, options, progress_line(options.quiet), &of_older);
   of_older.save();
   report::CheckResults checks;
+  if (std::error_code error; std::filesystem::is_directory(options.against, error))
+    for (const std::string& file : deleted_scenarios(options.paths, options.is_recursive, options.against))
+      checks.warnings.push_back(printable(file) +
+                                " has been deleted: only the base has this scenario, so it was not checked");
   int exit_code = runner::was_signalled() ? kInterrupted : kPass;
   for (auto [job, result] : std::views::zip(all, checked))
     exit_code = worse(exit_code, add_to_report(job, std::move(result), options, checks));

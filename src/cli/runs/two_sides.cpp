@@ -1,13 +1,16 @@
 #include "cli/runs/two_sides.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/unicode.hpp"
 #include "cli/input/older_checkout.hpp"
 #include "cli/input/older_program.hpp"
 #include "cli/runs/other_hearsay.hpp"
@@ -25,6 +28,15 @@ using compare::CheckJob;
 /// version of the description.
 bool add_older_checkout(const CheckOptions& options, CheckJob& work) {
   OlderScenario older = in_older_checkout(work.scenario, options.against, options.overrides.settings());
+  if (const std::vector<std::string> changed = changed_test_keys(work.scenario, options.against);
+      !changed.empty())
+    work.warnings.push_back(
+        printable(fmt::format("{} differs from the base in {}, and both builds ran the new version",
+                              work.scenario.file, fmt::join(changed, ", "))));
+  if (!older.why_unfit.empty()) {
+    work.leave_alone("its description does not fit this scenario: " + older.why_unfit);
+    return true;
+  }
   if (!older.has_description)
     work.gaps.push_back(fmt::format(
         "{} lacks the files of this scenario, so both builds have the new description", options.against));
@@ -49,6 +61,21 @@ void add_older_command(const CheckOptions& options, CheckJob& work) {
   if (!work.unchanged_nodes.empty())
     work.gaps.push_back("not compared, since --against does not change the command of their group: " +
                         scenario::nodes_in_words(work.scenario.programs, work.unchanged_nodes));
+}
+
+/// Gives paired scenarios that share a seed separate ranges of seeds. The first pairs then differ in the age
+/// of the cluster and in the program's random numbers, too. A regression test keeps the seed that shows its
+/// bug.
+void spread_seeds(std::vector<CheckJob>& all) {
+  constexpr std::uint64_t kSeedsOfScenario = 1'000;
+  std::map<std::uint64_t, std::uint64_t> uses;
+  for (CheckJob& work : all) {
+    if (!work.stops_early || work.scenario.run.exact_seed) continue;
+    const std::uint64_t seed = work.scenario.seed + kSeedsOfScenario * uses[work.scenario.seed]++;
+    if (seed > INT64_MAX - kSeedsOfScenario) continue;
+    scenario::set_seed(work.scenario, seed);
+    scenario::set_seed(work.older.value(), seed);
+  }
 }
 
 }  // namespace
@@ -79,9 +106,10 @@ std::vector<CheckJob> work_against(std::vector<CheckJob> all, const CheckOptions
       work.measure_older = [&options, scenario = work.scenario, runs = work.runs] {
         return measure_with(options.against, scenario, options.overrides, runs, options.jobs);
       };
-    work.stops_early = work.adds_runs && runner::may_have_virtual_time(work.scenario);
+    work.stops_early = work.older && work.adds_runs && runner::may_have_virtual_time(work.scenario);
     work.fills_cache = options.fills_cache;
   }
+  spread_seeds(all);
   if (!has_two_sides)
     throw InputError(
         fmt::format("--against {}: has no file of these scenarios, so there is nothing to compare; give the "

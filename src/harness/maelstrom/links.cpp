@@ -17,7 +17,9 @@ Links::Links(const TransportContext& parts, Give give)
       inspector_(parts.inspector),
       give_(std::move(give)),
       sent_(std::size_t{cluster_.nodes()} * cluster_.nodes()),
-      inbox_(cluster_.faults()) {}
+      inbox_(cluster_.faults()) {
+  if (parts.scenario.plan.is_checked && cluster_.is_virtual()) outline_.emplace();
+}
 
 void Links::record_message(const Message& message, history::Message::Type what, FaultId by, Tick now) {
   const bool arrives = what == history::Message::Type::delivered;
@@ -57,6 +59,7 @@ void Links::note_sent(const MessageBatch& batch, Tick now) {
   const Message& message = messages_[batch.content()];
   commit_counter_.record_sent(batch, message.carried);
   const FaultId dropped_by = batch.dropped_by()[0];
+  if (outline_) outline_->add(message.from, message.to, message.line.size(), dropped_by, now);
   if (dropped_by != kNoFault) record_message(message, history::Message::Type::dropped, dropped_by, now);
   if (inspector_.is_on()) add_to_run_log(batch, dropped_by, now);
   events_.add_message({.at = now,

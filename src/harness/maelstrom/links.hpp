@@ -64,6 +64,11 @@ class Links {
   /// How long after their due time the messages were delivered. This matters only in real time.
   metrics::DurationQuantiles lag() const { return lag_.lag(); }
 
+  /// The outline of the messages so far, if `check` makes the run in virtual time.
+  std::optional<metrics::MessageOutline> outline() const {
+    return outline_.transform(&metrics::OutlineRecorder::outline);
+  }
+
  private:
   void address(ContentId place, Tick now);
   void note_sent(const MessageBatch& batch, Tick now);
@@ -96,6 +101,7 @@ class Links {
   std::map<std::uint32_t, FaultId> garbled_by_;  // The fault that corrupted a message, by departure number.
   MessageBatch batch_;
   metrics::LagMeter lag_;
+  std::optional<metrics::OutlineRecorder> outline_;
 };
 
 }  // namespace hearsay::harness

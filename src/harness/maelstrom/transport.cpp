@@ -136,6 +136,7 @@ class MaelstromTransport final : public Transport {
 
   void complete(metrics::Outcome& outcome) const override {
     if (!cluster_.is_virtual()) outcome.lag = links_.lag();
+    outcome.outline = links_.outline();
   }
 
  private:

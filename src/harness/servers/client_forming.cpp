@@ -45,10 +45,12 @@ void ServerClient::refuse_start(const history::NodeChange& crash) const {
   const std::string what = cluster_.server(crash.node).container
                                ? "a program that the container runs is missing, or cannot be executed: "
                                : "\"command\" in [nodes] cannot be started: ";
-  throw CannotRun(fmt::format("{}node {} {} before {}{}{}{}", is_missing ? what : "", crash.node,
-                              crash.exit ? crash.exit->words : "",
-                              crash.was_up ? "the cluster had formed" : "it was ready", outside(),
-                              cluster_.log(crash.node).tail(), command_of(crash.node)));
+  const std::string why = fmt::format("{}node {} {} before {}{}{}{}", is_missing ? what : "", crash.node,
+                                      crash.exit ? crash.exit->words : "",
+                                      crash.was_up ? "the cluster had formed" : "it was ready", outside(),
+                                      cluster_.log(crash.node).tail(), command_of(crash.node));
+  if (is_missing) throw CannotRun(why);
+  throw ClusterDoesNotStart(why);
 }
 
 namespace {

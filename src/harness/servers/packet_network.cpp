@@ -188,6 +188,8 @@ void PacketNetwork::note_sent(const MessageBatch& batch, const metrics::Connecti
   if (batch.traffic().is_local) return;
   commit_counter_.record_sent(batch, {});
   const FaultId dropped_by = batch.dropped_by()[0];
+  if (scenario_.plan.is_checked)
+    outline_.add(batch.from()[0], batch.to()[0], batch.bytes(), dropped_by, batch.at()[0]);
   if (hooks_.sent)
     hooks_.sent(batch.from()[0], batch.to()[0], batch.bytes(),
                 connection.what == metrics::Connection::Type::opens, batch.traffic());

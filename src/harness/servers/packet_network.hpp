@@ -91,6 +91,11 @@ class PacketNetwork {
   /// A digest of the addresses, bytes and times of all packets so far, including those before time 0.
   const Digest& digest() const { return digest_; }
 
+  /// The outline of the packets since time 0. Only set if `check` makes the run.
+  std::optional<metrics::MessageOutline> outline() const {
+    return scenario_.plan.is_checked ? std::optional(outline_.outline()) : std::nullopt;
+  }
+
   /// How many packets each node has sent.
   const std::vector<std::uint64_t>& sent_by() const { return sent_by_; }
   /// Whether any packet was ever sent to the node.
@@ -212,6 +217,7 @@ class PacketNetwork {
   metrics::Loss fragments_;
   MessageBatch batch_;
   Digest digest_;
+  metrics::OutlineRecorder outline_;
 };
 
 }  // namespace hearsay::harness

@@ -162,6 +162,7 @@ class ServerTransport final : public Transport {
   void complete(metrics::Outcome& outcome) const override {
     outcome.unit = metrics::SamplingUnit::run;
     outcome.trace_digest = packet_network_.digest();
+    outcome.outline = packet_network_.outline();
     for (const HitsByFault* hits :
          {&cluster_.name_server().hits(), &cluster_.disk_hits(), &stray_clients_.hits()})
       for (metrics::FaultHits& fault : outcome.faults)

@@ -48,6 +48,7 @@
 #define SYS_utime (-29)
 #define SYS_utimes (-30)
 #define SYS_futimesat (-31)
+#define SYS_access (-32)
 
 #else
 #error "Hearsay needs x86-64 or arm64"

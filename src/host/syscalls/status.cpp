@@ -132,6 +132,15 @@ SyscallResult on_status(Syscall& call) {
   return SyscallResult::give(0);
 }
 
+/// Only records the path, since cached runs are valid only while the file exists, or does not.
+template <int DirArgument, int Path>
+SyscallResult on_access(Syscall& call) {
+  if (call.machine.disk != nullptr && notes_all_files())
+    note_status_call(call.machine.disk->directory(),
+                     absolute_path(call, named_path(call, DirArgument, Path, true)));
+  return SyscallResult::go_on();
+}
+
 }  // namespace
 
 SyscallFamily status_calls() {
@@ -139,7 +148,10 @@ SyscallFamily status_calls() {
           about_files(HEARSAY_CALL(newfstatat), OnFiles::inspects, on_status<0, 1, 3, 2>),
           about_files(HEARSAY_CALL(statx), OnFiles::inspects, on_status<0, 1, 2, 4>),
           about_files(HEARSAY_CALL(lstat), OnFiles::immediate, on_status<-1, 0, -1, 1>),
-          about_files(HEARSAY_CALL(fstat), OnFiles::immediate, on_status<0, -1, -1, 1>)};
+          about_files(HEARSAY_CALL(fstat), OnFiles::immediate, on_status<0, -1, -1, 1>),
+          about_files(HEARSAY_CALL(access), OnFiles::immediate, on_access<-1, 0>),
+          about_files(HEARSAY_CALL(faccessat), OnFiles::immediate, on_access<0, 1>),
+          about_files(HEARSAY_CALL(faccessat2), OnFiles::immediate, on_access<0, 1>)};
 }
 
 }  // namespace hearsay::host

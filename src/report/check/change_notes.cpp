@@ -57,7 +57,7 @@ void add_note_of_runs(Note note, const CheckResult& check, bool is_update, Notes
   if (is_update && note.level == Level::not_checked) return;
   if (note.has_case && note.level == Level::not_checked && !note.topic.empty())
     note.text += ". Use `hearsay run` to decide that; check only compares";
-  if (std::exchange(note.has_case, false) && note.level == Level::failure) {
+  if (!check.is_alone && std::exchange(note.has_case, false) && note.level == Level::failure) {
     note.level = Level::warning;
     if (is_update) note.text.insert(0, "this baseline fails its own expectation: ");
   }

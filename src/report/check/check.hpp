@@ -30,6 +30,9 @@ struct CheckResult {
   std::vector<std::string> warnings = {};
   /// Whether the command stopped this scenario early, with too few runs for a verdict.
   bool is_unfinished = false;
+  std::string base_commit = {};  ///< The Git commit of the older checkout, if it has one.
+  bool pairs_agree = false;      ///< Whether both builds have behaved alike with each seed.
+  bool is_alone = false;         ///< Whether the older build could not run, so that only expectations count.
 };
 
 /// A suggested next command, shown after the results.
@@ -46,6 +49,7 @@ struct CheckResults {
   /// Whether the runs become the new baseline (`--update`), which accepts all changes.
   bool is_update = false;
   std::vector<NextStep> steps = {};
+  std::vector<std::string> warnings = {};  ///< Warnings that concern no checked scenario.
 };
 
 Conclusion conclude(const CheckResults& checks);
@@ -63,8 +67,8 @@ std::string to_text(const CheckResults& checks, const WriteContext& context);
 std::string to_markdown(const CheckResults& checks, const WriteContext& context);
 
 /// Returns a JSON array with one result object per scenario. Each also has `notes`, and the object `check`
-/// with `against`, `verdict`, `told` (`CheckResult::notes`), `reasons`, and `metrics` (the status of each
-/// compared metric).
+/// with `against`, `commit`, `verdict`, `told` (`CheckResult::notes`), `reasons`, and `metrics` (the status
+/// of each compared metric).
 std::string to_json(const CheckResults& checks, const Conclusion& conclusion);
 
 /// A format that `hearsay check --NAME FILE` writes.

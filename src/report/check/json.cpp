@@ -19,6 +19,7 @@ Json value(const Change& change, double value) {
 Json object(const CheckResult& check) {
   Json shown = result_object(check.result);
   shown["check"] = {{"against", check.against},
+                    {"commit", check.base_commit.empty() ? Json() : Json(check.base_commit)},
                     {"verdict", verdict::to_string(check.verdict)},
                     {"told", check.notes},
                     {"reasons", check.reasons},

@@ -1,7 +1,10 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/unicode.hpp"
 #include "report/check/check.hpp"
+#include "report/check/what_went_wrong.hpp"
 #include "report/test_suite.hpp"
 
 namespace hearsay::report {
@@ -17,7 +20,8 @@ TestCase subject_case(const CheckResult& check, const regression::Change& change
   shown.end = End::fail;
   shown.type = "fail";
   shown.message = change_text(change);
-  shown.details += worst_runs(change) + fmt::format("\nto see it: {}\n", command_for(change, check.show));
+  shown.details += printable(what_went_wrong(check, change)) + '\n' + worst_runs(change) +
+                   fmt::format("\nto see it: {}\n", command_for(change, check.show));
   return shown;
 }
 
@@ -25,14 +29,21 @@ TestCase subject_case(const CheckResult& check, const regression::Change& change
 
 std::vector<TestSuite> test_suites(const CheckResults& checks) {
   std::vector<TestSuite> suites;
+  const bool has_failed = std::ranges::contains(checks.all, verdict::Verdict::fail, &CheckResult::verdict);
   for (const CheckResult& check : checks.all) {
     // The test cases of `check` are compared metrics, so remove the expectations from this copy.
     Result result = check.result;
     result.evaluation.verdict = check.verdict;
-    result.evaluation.expectations.clear();
+    if (!check.is_alone) result.evaluation.expectations.clear();
     result.evaluation.reasons = check.reasons;
     TestSuite suite = test_suite(result);
     suite.properties.emplace_back("against", printable(check.against));
+    if (!check.base_commit.empty()) suite.properties.emplace_back("base_commit", check.base_commit);
+    // Without a failure elsewhere, the error must stay, or the file would show a pass.
+    if (check.is_unfinished && has_failed) {
+      suite.cases.front().end = End::skipped;
+      suite.cases.front().type = "skipped";
+    }
     for (const regression::Change& change : check.changes)
       if (change.has_values() || change.is_worse())
         suite.cases.push_back(subject_case(check, change, checks.is_update));

@@ -37,6 +37,7 @@ Notes remarks_on(const CheckResults& checks) {
   std::vector<NotedPart> parts;
   for (const CheckResult& check : checks.all) {
     Notes& all = parts.emplace_back(NotedPart{check.result.scenario.name, {}}).notes;
+    if (!check.base_commit.empty()) all.push_back({.text = "the base is commit " + check.base_commit});
     for (const std::string& line : check.notes) all.push_back({.text = line});
     if (const metrics::Summary summary = metrics::summarize(check.result.outcome); summary.never_entered > 0)
       all.push_back(
@@ -73,11 +74,13 @@ std::string sentence_on_unchanged(const CheckResults& checks) {
     if (check.verdict == Verdict::pass && !check.changes.empty() && !shown.contains(&check))
       runs += rest.emplace_back(&check)->result.outcome.runs;
   if (rest.empty()) return "";
-  return fmt::format("{}: no regression in {}",
+  const bool agree = std::ranges::all_of(rest, &CheckResult::pairs_agree);
+  return fmt::format("{}: no regression in {}{}",
                      rest.size() == 1
                          ? printable(rest.front()->result.scenario.name)
                          : format_count(rest.size(), shown.empty() ? "scenario" : "other scenario"),
-                     format_count(runs, "run"));
+                     format_count(runs, "run"),
+                     agree ? " of each build. Both sent the same messages at the same times" : "");
 }
 
 /// Returns the suggested commands. If the first row is worse or undecided, the first command reproduces its
@@ -211,12 +214,14 @@ std::string counts_in_words(const CheckResults& checks) {
       fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &CheckResult::verdict),
                   format_count(checks.all.size() + checks.missing.size(), "scenario"));
   const auto unfinished = std::ranges::count_if(checks.all, &CheckResult::is_unfinished);
+  const auto not_run = std::ranges::count(checks.missing, "", &MissingResult::why);
   if (const auto undecided =
           std::ranges::count(checks.all, Verdict::inconclusive, &CheckResult::verdict) - unfinished;
       undecided > 0)
     text += fmt::format("; {} inconclusive", undecided);
-  if (unfinished > 0) text += fmt::format("; {} not finished", unfinished);
-  if (!checks.missing.empty()) text += fmt::format("; {} without a result", checks.missing.size());
+  if (unfinished + not_run > 0) text += fmt::format("; {} not finished", unfinished + not_run);
+  if (std::ssize(checks.missing) > not_run)
+    text += fmt::format("; {} without a result", std::ssize(checks.missing) - not_run);
   return text;
 }
 

@@ -178,8 +178,9 @@ struct RunKeys : KeysWithRoles {
            "proven"});
   TypedKey<std::int64_t> first_runs =
       add("first_runs", KeyRole::neutral, whole_number(2, 200, 6),
-          {"`hearsay check` begins with this many runs of a program, and adds runs only if something looks "
-           "worse. Few runs find only changes that most runs show",
+          {"`hearsay check` makes this many runs of a program, and adds runs only if something looks worse. "
+           "With --against, it makes fewer if both builds behave alike. Few runs find only changes that most "
+           "runs show",
            "50"});
   TypedKey<std::int64_t> exact_seed =
       add("exact_seed", KeyRole::fault, whole_number(0, kNoBound, 7),

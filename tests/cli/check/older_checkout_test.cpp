@@ -3,7 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "tests/cli/process.hpp"
 
@@ -44,6 +46,23 @@ class OlderCheckout : public ::testing::Test {
                     .directory = directory_.path("new")});
   }
 
+  /// Checks the directory "suite", and writes all formats.
+  Ended check_suite(const std::string& against = "../base") const {
+    return hearsay(
+        {"check", "suite", "--against", against, "--markdown=it.md", "--json=it.json", "--junit=it.xml"},
+        {.environment = {"COLUMNS=200", "XDG_CACHE_HOME=" + directory_.path("cache")},
+         .directory = directory_.path("new")});
+  }
+
+  void add_to_suites(const std::string& name) const {
+    for (const std::string side : {"new", "base"}) {
+      fs::create_directory(directory_.path(side + "/suite"));
+      directory_.write((fs::path(side) / "suite" / name).string(), "extends = '../it.toml'\n");
+    }
+  }
+
+  std::string output(const std::string& name) const { return text_of(directory_.path("new/" + name)); }
+
   fs::path cached() const { return fs::directory_iterator(directory_.path("cache/hearsay/runs"))->path(); }
 
   /// The lines before the times of the command.
@@ -67,10 +86,81 @@ TEST_F(OlderCheckout, TheCacheChangesNoResult) {
   directory_.write("base/timeout", "4000\n");
   const Ended stale = check();
   EXPECT_EQ(stale.exit_code, 0);
-  EXPECT_THAT(stale.out, AllOf(HasSubstr("both builds sent the same messages"), Not(HasSubstr("✗"))));
+  EXPECT_THAT(stale.out, AllOf(HasSubstr("Both sent the same messages"), Not(HasSubstr("✗"))));
 
   fs::resize_file(cached(), fs::file_size(cached()) / 2);
   EXPECT_EQ(results_in(check()), results_in(stale));
+}
+
+TEST_F(OlderCheckout, ACachedRunThatDoesNotRepeatIsDropped) {
+  // The cache does not track where a symbolic link points.
+  for (const std::string side : {"new", "base"}) {
+    describe(side, "./beacon 0 $(readlink link)");
+    fs::create_symlink("4000", directory_.path(side + "/link"));
+  }
+  EXPECT_EQ(check().exit_code, 0);
+  fs::remove(directory_.path("base/link"));
+  fs::create_symlink("2000", directory_.path("base/link"));
+  const Ended ended = check();
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.err, HasSubstr("a cached run of the older build does not repeat"));
+}
+
+TEST_F(OlderCheckout, EachFormatNamesADeletedOrChangedScenario) {
+  for (const char* name : {"gone.toml", "same.toml", "weaker.toml"}) add_to_suites(name);
+  fs::remove(directory_.path("new/suite/gone.toml"));
+  directory_.write("new/suite/weaker.toml", "extends = '../it.toml'\nclients.quiet = '99s'\n");
+  const Ended ended = check_suite();
+  for (const std::string& text : {ended.out, output("it.md"), output("it.json"), output("it.xml")})
+    EXPECT_THAT(text, AllOf(HasSubstr("suite/gone.toml has been deleted"),
+                            HasSubstr("suite/weaker.toml differs from the base in clients.quiet,"),
+                            Not(HasSubstr("same.toml differs"))));
+  const nlohmann::json results = nlohmann::json::parse(output("it.json"));
+  EXPECT_EQ(results.at(0).at("seed"), 1);
+  EXPECT_EQ(results.at(1).at("seed"), 1'001);
+}
+
+TEST_F(OlderCheckout, ARedResultNamesTheCommitOfTheBaseAndHowToGetIt) {
+  for (const char* name : {"one.toml", "two.toml"}) add_to_suites(name);
+  directory_.write("new/timeout", "4000\n");
+  const std::string git = "cd '" + directory_.path("base") +
+                          "' && git init -q && git -c user.name=a -c user.email=a@example.com commit -q "
+                          "--allow-empty -m base && git rev-parse HEAD >../commit";
+  ASSERT_EQ(std::system(git.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
+  const std::string commit = lines_of(text_of(directory_.path("commit"))).at(0);
+
+  EXPECT_EQ(check_suite(directory_.path("base")).exit_code, 1);
+  const std::string checkout = "../base-" + commit.substr(0, 8);
+  EXPECT_THAT(output("it.md"), AllOf(HasSubstr("git worktree add --detach " + checkout + ' ' + commit),
+                                     HasSubstr("check suite --against " + checkout)));
+  EXPECT_THAT(output("it.xml"),
+              AllOf(HasSubstr(commit), HasSubstr("node 1"), HasSubstr("<skipped"), Not(HasSubstr("<error"))));
+}
+
+TEST_F(OlderCheckout, ABaseThatCannotStartLeavesTheNewBuildAlone) {
+  for (const char* start : {"false", "sh -c \"kill -SEGV \\$\\$\""}) {
+    describe("base", start);
+    const Ended ended = check();
+    EXPECT_EQ(ended.exit_code, 2) << start;
+    EXPECT_THAT(ended.out, HasSubstr("nothing was compared"));
+  }
+  describe("base", "false");
+  directory_.write("new/it.toml", text_of(directory_.path("new/it.toml")) + "\nnodes.forbid = '^down'");
+  EXPECT_EQ(check().exit_code, 1);
+}
+
+TEST_F(OlderCheckout, ABaseWithARemovedNodeLeavesTheNewBuildAlone) {
+  directory_.write("base/it.toml",
+                   text_of(directory_.path("base/it.toml")) + "\nnodes.group = [{ nodes = 2, env.A = '1' }]");
+  const Ended ended = check();
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out, HasSubstr("its description does not fit this scenario"));
+}
+
+TEST_F(OlderCheckout, ABaseThatIsNotBuiltCannotRun) {
+  directory_.write("new/start.sh", "exec ./beacon \"$@\"");
+  for (const char* side : {"new", "base"}) describe(side, "sh start.sh 0 $t");
+  EXPECT_EQ(check().exit_code, 69);
 }
 
 TEST_F(OlderCheckout, HasItsOwnDescription) {
@@ -109,7 +199,7 @@ TEST_F(OlderCheckout, BuiltInNodesGetItsProtocol) {
 
 TEST_F(OlderCheckout, AFileThatNodesOnlyLookAtIsPartOfTheBuild) {
   for (const std::string side : {"new", "base"}) {
-    describe(side, "./beacon 0 $([ -f flags/slow ] && echo 4000 || echo $t)");
+    describe(side, "./beacon 0 $([ -r flags/slow ] && echo 4000 || echo $t)");
     fs::create_directory(directory_.path(side + "/flags"));
     directory_.write(side + "/flags/slow", "");
   }

@@ -136,8 +136,7 @@ class FaultsOnClients : public WithServers {
 TEST_F(FaultsOnClients, ADelayHitsWritesOnlyIfItNamesTheInitiator) {
   const std::string keys = "delay = '200ms'\nprotocol = 'http'\noptional = true\n";
   EXPECT_LT(write_latency_in(run_with(fault("slow", "delay", keys))), 1);
-  EXPECT_NEAR(write_latency_in(run_with(fault("slow", "delay", keys + "from = 'initiator'"))), 200'000,
-              1'000);
+  EXPECT_NEAR(write_latency_in(run_with(fault("slow", "delay", keys + "from = 'initiator'"))), 200, 1);
 }
 
 TEST_F(FaultsOnClients, AWriteThatTimesOutHasTheLatencyOfItsTimeout) {
