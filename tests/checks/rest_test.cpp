@@ -100,6 +100,7 @@ TEST(Rest, AFaultFromTheStartNeedsAReferenceRunOnlyForMuchTraffic) {
     Written run(scenario);
     for (Tick at = between_packets / 2; at < 20 * kSecond; at += between_packets) {
       run.add(history::Message{at, 0, 1, history::Message::Type::sent});
+      connect_all(run, scenario, at);
       run.add(history::InstantEnd{at});
     }
     run.conclude(20 * kSecond);

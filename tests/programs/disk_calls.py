@@ -1,4 +1,4 @@
-"""disk_calls.py DIRECTORY: writes a file, waits two seconds for its disk to become full, and prints the results of calls.
+"""disk_calls.py DIRECTORY: writes a file, waits two seconds for a full disk, and prints the results of calls.
 
 The output is the same on a small tmpfs that another process fills during the wait.
 """

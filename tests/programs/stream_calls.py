@@ -1,4 +1,4 @@
-"""stream_calls.py receive|send ADDRESS PORT: sends ten bytes over TCP after two seconds, and prints what each end reads."""
+"""stream_calls.py receive|send ADDRESS PORT: sends ten bytes over TCP, and prints what each end reads."""
 import errno
 import socket
 import sys

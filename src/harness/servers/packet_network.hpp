@@ -171,7 +171,7 @@ class PacketNetwork {
   void send(Packet packet, const host::net::Stack& sender, Tick now);
   bool read_stream(Outgoing& outgoing, bool is_evaluated, Tick now);
   void send_through_faults(Outgoing outgoing, Tick now);
-  void break_connection(Packet packet, const Link& link, Tick now);
+  void break_connection(const Packet& packet, const Link& link, Tick now);
   Streams::Verdict apply_faults_to_request(Outgoing& outgoing, Tick now);
   bool is_logged(const Link& link) const { return run_log_.is_on() && !link.is_local; }
   void prepare_batch(ContentId what, const Link& link, Series series, Tick now);

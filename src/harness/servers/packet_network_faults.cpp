@@ -69,13 +69,13 @@ void PacketNetwork::send_through_faults(Outgoing outgoing, Tick now) {
   };
   network_.send(batch_, sent, [&](const MessageBatch& held) { leave_late(held, now); });
   firewall.note_faults(carried_[what].packet, batch_);
-  if ((batch_.marks(0) & (kCut | kRejected)) != 0) break_connection(carried_[what].packet, link, now);
+  if ((batch_.marks(0) & (kCut | kRejected)) != 0) break_connection(Packet(carried_[what].packet), link, now);
   carried_.drop(what);
 }
 
 /// Sends the resets for a packet that a fault has dropped and has marked, in `batch_`, with `kCut` or
 /// `kRejected`.
-void PacketNetwork::break_connection(Packet packet, const Link& link, Tick now) {
+void PacketNetwork::break_connection(const Packet& packet, const Link& link, Tick now) {
   if ((batch_.marks(0) & kRejected) != 0) {
     if (!packet.rst) send_without_faults(host::net::reset_in_response_to(packet), link.back(), now);
     return;

@@ -270,7 +270,7 @@ void Stack::intercept(const Packet& request, std::string response, bool awaits_p
 
 void Stack::send_proxy_response(const std::shared_ptr<Connection>& connection) {
   if (connection->tcp.is_finished()) return;
-  connection->tcp.write(connection->proxy_response.value(), false, now_);
+  connection->tcp.write(connection->proxy_response.value_or(""), false, now_);
   connection->tcp.finish(now_);
   settle(connection);
 }

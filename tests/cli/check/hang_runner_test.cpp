@@ -33,6 +33,7 @@ TEST(HangRunner, WaitsInFullOnlyForANewHang) {
   }
   EXPECT_THAT(hangs, ::testing::ElementsAre(1, 1, 0));
   std::vector<bool> were_short;
+  were_short.reserve(scripted.started.size());
   for (const scenario::Scenario& each : scripted.started)
     were_short.push_back(each.plan.limits.has_short_hangs);
   EXPECT_THAT(were_short, ::testing::ElementsAre(false, true, true, false));
